@@ -66,6 +66,9 @@ type JobOptions struct {
 	JSONSuccessMarker bool
 	// Attributes are the headers, tags and user metadata of every file.
 	Attributes *ObjectAttributes
+	// ReplacePartitions makes the job an overwrite of exactly these directories, also of those that get no file. A data
+	// file outside them fails the job.
+	ReplacePartitions *NamedPartitions
 }
 
 // Published counts the files, bytes and tasks that a commit published. See also Job.Changes.
@@ -137,6 +140,7 @@ func setUp(ctx context.Context, destination string, key *string, options *JobOpt
 		ProtocolVersion: protocolVersion,
 	}
 	options.Attributes.addTo(request)
+	options.ReplacePartitions.addTo(request.GetOptions())
 	request.Options.IdempotencyKey = key
 	answer, err := job.jobs.SetupJob(ctx, request)
 	if err != nil {

@@ -46,7 +46,8 @@ func (j *Job) explain(err error) error {
 		return err
 	}
 	switch failed.Reason {
-	case "DESTINATION_EXISTS", "DUPLICATE_KEY", "JOB_ABORTED", "KEY_IN_DOUBT", "WINNER_NOT_COMMITTED":
+	case "DESTINATION_EXISTS", "DUPLICATE_KEY", "JOB_ABORTED", "KEY_IN_DOUBT", "PATH_OUTSIDE_DESTINATION",
+		"WINNER_NOT_COMMITTED":
 		j.learn(OutcomeNotPublished)
 	case "TABLE_DAMAGED":
 		j.learn(OutcomeUnknown)

@@ -81,6 +81,7 @@ export async function installWheel(installed, python = buildPython) {
   await run(python, [...install, '--target', installed, ...files], { env });
 }
 
+const otherClients = 'tests/programs/test_backfills.py';
 const tableTests = ['tests/libraries', 'tests/overwrites'];
 
 const sample = () => ['-m', 'not full', `--one-case=${testSeed()}`];
@@ -90,7 +91,8 @@ const parts = {
   package: () => [...sample(), ...tableTests.map((folder) => `--ignore=${folder}`)],
   tables: () => [...sample(), ...tableTests],
   cases: () => ['-m', 'not full'],
-  full: () => ['-m', 'full'],
+  full: () => ['-m', 'full', `--ignore=${otherClients}`],
+  backfills: () => [otherClients],
 };
 
 /**

@@ -3,6 +3,7 @@ import type { Wording } from '../core/text/message.js';
 
 const ofJob: Readonly<Record<string, string>> = {
   conflictMode: '--mode',
+  replacePartitions: '--partition',
   publishManifest: '--manifest',
   skipSuccessMarker: '--no-success-marker',
   tokenFile: 'COMMITBRIDGE_AUTH_TOKEN_FILE',

@@ -84,6 +84,11 @@ export interface JobOptions extends TaskOptions {
    */
   readonly conflictScope?: 'destination' | 'partitions' | undefined;
   /**
+   * Directories such as `day=1`. The job is then an overwrite of exactly these, also of those that get no
+   * file. A data file outside them fails the job. An empty list or `undefined` is an error.
+   */
+  readonly replacePartitions?: readonly string[];
+  /**
    * Names the work, such as `orders/2026-03-01`. Of all runs with this key and destination, only one is
    * published. The others resolve with `alreadyCommitted`, and their function may not be called. An empty or
    * `undefined` key is an error.

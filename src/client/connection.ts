@@ -36,7 +36,7 @@ export interface Connection {
   /** Ends the dead jobs of a destination without setting up a job. A daemon has no such call. */
   repairDestination?(job: JobRef, signal: AbortSignal): Promise<void>;
   /** Lists the data files of a destination without setting up a job. A daemon has no such call. */
-  dataFiles?(destination: string, only?: Partitions): AsyncIterable<string>;
+  dataFiles?(destination: string, only?: Pick<Partitions, 'outermost'>): AsyncIterable<string>;
   /** Rejects if a read-only check shows that `setupJob` would. A daemon has no such call. */
   previewSetup?(
     destination: string,

@@ -110,7 +110,7 @@ async function openUpload(ctx: AppContext, call: Call, task: TaskRef, request: F
 async function* dataFiles(
   { roots, options }: AppContext,
   destination: string,
-  only: Partitions | undefined,
+  only: Pick<Partitions, 'outermost'> | undefined,
   wording: Wording,
 ): AsyncGenerator<string> {
   try {

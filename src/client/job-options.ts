@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { directoriesAbove } from '../core/destination/directories.js';
 import { protocolVersion } from '../core/protocol-version.js';
 import type { JobOptions } from './api.js';
 import { attributesOf } from './attributes.js';
@@ -11,6 +12,7 @@ const flag = [true, false];
 const choices: Readonly<Record<keyof JobOptions, readonly unknown[] | undefined>> = {
   conflictMode: ['append', 'replace', 'overwrite', 'fail'],
   conflictScope: ['destination', 'partitions'],
+  replacePartitions: undefined,
   successMarker: [...flag, 'json'],
   publishManifest: flag,
   ignoreOtherWriters: flag,
@@ -36,6 +38,10 @@ export function checkJobOptions(options: JobOptions): void {
       `idempotencyKey must be a string, but its type is ${typeof options.idempotencyKey}: check that its variable is set, or omit the option`,
     );
   }
+  // Without its names, an overwrite would replace the whole table.
+  const names: unknown = 'replacePartitions' in options ? options.replacePartitions : [];
+  if (!Array.isArray(names) || names.some((name) => typeof name !== 'string'))
+    throw failure('INVALID_FIELD', "replacePartitions must be an array of strings, such as ['day=1']");
   for (const [name, value] of Object.entries(options) as [keyof JobOptions, unknown][]) {
     if (!Object.hasOwn(choices, name))
       throw failure('INVALID_FIELD', `${name} is not a job option: use ${Object.keys(choices).join(', ')}`);
@@ -48,17 +54,26 @@ export function checkJobOptions(options: JobOptions): void {
   }
 }
 
-export function conflictModeOf({ conflictMode = 'append' }: JobOptions): JobSetup['options']['conflictMode'] {
+function conflictModeOf(options: JobOptions): JobSetup['options']['conflictMode'] {
+  const { conflictMode = options.replacePartitions === undefined ? 'append' : 'replace' } = options;
   return conflictMode === 'overwrite' ? 'replace' : conflictMode;
+}
+
+/** The directories that the job replaces whatever it writes, without those that are inside another. */
+export function replacedDirectories(options: JobOptions): readonly string[] {
+  if (conflictModeOf(options) !== 'replace') return [];
+  const names = new Set(options.replacePartitions ?? (options.conflictScope === 'partitions' ? [] : ['']));
+  return [...names].filter((name) => ![...directoriesAbove(name)].some((above) => names.has(above)));
 }
 
 export function setupOf(options: JobOptions): JobSetup {
   const { conflictScope = 'destination', successMarker = true } = options;
-  const { idempotencyKey } = options;
+  const { idempotencyKey, replacePartitions } = options;
   const attributes = attributesOf(options);
   const parsed: JobSetup['options'] = {
     conflictMode: conflictModeOf(options),
-    conflictScope,
+    conflictScope: replacePartitions === undefined ? conflictScope : 'named',
+    ...(replacePartitions !== undefined && { replacePartitions }),
     conflictPaths: [],
     allowOtherLocations: false,
     successMarker: successMarker !== false,

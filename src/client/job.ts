@@ -8,7 +8,7 @@ import type { Job, JobOptions, Published, Task } from './api.js';
 import type { Committed, Connection, JobAnswer } from './connection.js';
 import { emitWarnings, failure, hasReason, messageOf, recommendsCommand } from './errors.js';
 import { fileWriter, type OutputFiles } from './file-writer.js';
-import { conflictModeOf, setupOf, shortened } from './job-options.js';
+import { replacedDirectories, setupOf, shortened } from './job-options.js';
 import { JobOutput } from './job-output.js';
 import { watchForOtherWriters } from './other-writers.js';
 import { retryJobEnd } from './retry.js';
@@ -75,9 +75,10 @@ function resultOf(token: string, { destination, options }: JobRequest, committed
     directory: readerPath(destination, directory).replace(/\/$/, ''),
     values: Object.fromEntries(values.map(({ column, value = null }) => [column, value])),
   }));
+  const counts = changes && { added: changes.added, replaced: changes.replaced, deleted: changes.deleted };
   // These are not enumerable, because programs compare, log and store the whole result.
   return Object.defineProperties(result, {
-    changes: { value: isRepeated ? { ...noChanges } : changes },
+    changes: { value: isRepeated ? { ...noChanges } : counts },
     paths: { value: isRepeated ? [] : paths },
     partitions: { value: partitions },
   });
@@ -162,12 +163,11 @@ async function write(session: Session, { options, access }: JobRequest, work: Wo
     skip: (task) => output.skip(task),
   };
   try {
-    const replacesAll = conflictModeOf(options) === 'replace' && options.conflictScope !== 'partitions';
-    const checkOtherWriters =
-      replacesAll && options.ignoreOtherWriters !== true ? await watchForOtherWriters(session) : undefined;
+    const watched = options.ignoreOtherWriters === true ? [] : replacedDirectories(options);
+    const checkOtherWriters = await watchForOtherWriters(session, watched);
     await session.run(() => work(job));
     const winners = await output.finish();
-    await checkOtherWriters?.();
+    await checkOtherWriters();
     session.signal.throwIfAborted();
     return winners;
   } catch (error) {

@@ -14,14 +14,22 @@ const checksAtOnce = 16;
  *
  * @returns a check to run before the commit.
  */
-export async function watchForOtherWriters(session: Session): Promise<() => Promise<void>> {
+export async function watchForOtherWriters(
+  session: Session,
+  directories: readonly string[],
+): Promise<() => Promise<void>> {
   const before = new Set<number>();
-  for await (const { version } of dataFiles(session)) before.add(version);
+  await eachLimit(directories, checksAtOnce, async (directory) => {
+    for await (const { version } of dataFiles(session, directory)) before.add(version);
+  });
   return async () => {
     const changed: string[] = [];
-    for await (const { path, version } of dataFiles(session)) {
-      if (!before.has(version) && changed.push(path) === checkedFiles) break;
-    }
+    await eachLimit(directories, checksAtOnce, async (directory) => {
+      for await (const { path, version } of dataFiles(session, directory)) {
+        if (changed.length === checkedFiles) return;
+        if (!before.has(version)) changed.push(path);
+      }
+    });
     await eachLimit(changed, checksAtOnce, async (path) => {
       const query = { path, recursive: false, pageSize: 1, pageToken: '' };
       const { files } = await session.call((connection) => connection.listFiles(session.job, query));
@@ -35,10 +43,13 @@ export async function watchForOtherWriters(session: Session): Promise<() => Prom
 }
 
 /** The version is a 48-bit hash of the path and the ETag, because a table may have millions of files. */
-async function* dataFiles(session: Session): AsyncGenerator<{ path: string; version: number }> {
+async function* dataFiles(
+  session: Session,
+  directory: string,
+): AsyncGenerator<{ path: string; version: number }> {
   let pageToken = '';
   do {
-    const query = { path: '', recursive: true, pageSize: 0, pageToken };
+    const query = { path: directory, recursive: true, pageSize: 0, pageToken };
     const page = await session.call((connection) => connection.listFiles(session.job, query));
     for (const { path, etag } of page.files) {
       if (!isDataObject('', path)) continue;

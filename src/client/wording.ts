@@ -3,6 +3,7 @@ import type { Wording } from '../core/text/message.js';
 
 const ofJob: Readonly<Record<string, string>> = {
   conflictMode: 'conflictMode',
+  replacePartitions: 'replacePartitions',
   publishManifest: 'publishManifest',
   skipSuccessMarker: 'successMarker: false',
   tokenFile: 'COMMITBRIDGE_AUTH_TOKEN_FILE',

@@ -34,6 +34,9 @@ export const metricDefinitions: Readonly<Record<string, MetricDefinition>> = {
     help: 'Time for which a commit waited for conflicting commits. Commits that did not wait are not counted.',
     buckets: callSeconds,
   },
+  commitbridge_emptied_partitions_total: {
+    help: 'Partitions that lost their rows in a commit and got none.',
+  },
   commitbridge_repairs_total: {
     help: 'Stale jobs that this daemon has ended, by result: abort, finish, roll-back, leave or failed.',
   },

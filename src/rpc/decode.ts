@@ -103,6 +103,10 @@ export function jobOptions(options: JobOptions__Output | null): JobOptions {
     conflictScope: conflictScope(options?.conflictScope ?? 'CONFLICT_SCOPE_UNSPECIFIED'),
     successMarker: !(options?.skipSuccessMarker ?? false),
     conflictPaths: options?.conflictPaths ?? [],
+    ...(options !== null &&
+      options.replacePartitions.length > 0 && { replacePartitions: options.replacePartitions }),
+    ...(options?.keepPartitionDirectories === true && { keepPartitionDirectories: true }),
+    ...(options?.refuseEmptiedPartitions === true && { refuseEmptiedPartitions: true }),
     allowOtherLocations: options?.allowOtherLocations ?? false,
     ...taskRecords(options?.taskRecords ?? 'TASK_RECORDS_UNSPECIFIED'),
     ...(options?.publishManifest === true && { publishManifest: true }),
@@ -139,6 +143,8 @@ function conflictScope(value: string | number): JobOptions['conflictScope'] {
       return 'partitions';
     case 'CONFLICT_SCOPE_PATHS':
       return 'paths';
+    case 'CONFLICT_SCOPE_NAMED_PARTITIONS':
+      return 'named';
     default:
       throw unknownEnum('options.conflict_scope', value);
   }

@@ -21,6 +21,7 @@ export const conflictScopes = {
   destination: 'CONFLICT_SCOPE_DESTINATION',
   partitions: 'CONFLICT_SCOPE_PARTITIONS',
   paths: 'CONFLICT_SCOPE_PATHS',
+  named: 'CONFLICT_SCOPE_NAMED_PARTITIONS',
 } as const;
 
 const commitSteps = {

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs';
 import { batchLimits } from '../app/context.js';
-import { maxConflictPaths } from '../app/job/check-conflict-options.js';
+import { maxConflictPaths, maxNamedPartitions } from '../app/job/check-conflict-options.js';
 import { maxTokens } from '../app/records/job-directory.js';
 import { maxFiles } from '../app/task/commit-task.js';
 import { CommitterError, type ErrorReasonName } from '../core/errors.js';
@@ -30,6 +30,7 @@ interface Limit {
 const statedLimits: Readonly<Record<string, Limit>> = {
   'JobRef.tokens': { max: maxTokens, reason: 'INVALID_FIELD' },
   'JobOptions.conflictPaths': { max: maxConflictPaths, reason: 'INVALID_FIELD' },
+  'JobOptions.replacePartitions': { max: maxNamedPartitions, reason: 'INVALID_FIELD' },
   'ObjectAttributes.tags': { max: attributeLimits.tags, reason: 'INVALID_FIELD' },
   'ObjectAttributes.metadata': { max: attributeLimits.metadataEntries, reason: 'INVALID_FIELD' },
   'OpenFileRequest.moreUris': { max: batchLimits.maxMoreUris, reason: 'INVALID_FIELD' },

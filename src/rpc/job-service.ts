@@ -175,6 +175,7 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         conflictScope: encode.conflictScopes[options.conflictScope],
         files: [...removals.files],
         directories: [...removals.directories],
+        replacePartitions: [...(options.replacePartitions ?? [])],
       };
     }),
 

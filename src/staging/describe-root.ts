@@ -5,7 +5,7 @@ import { chosenStaging, parseDestination, spellDestination } from '../config/des
 import { libraryConfig } from '../config/destination/library-config.js';
 import { UnwritableError } from '../config/destination/local-root.js';
 import { isCommitterError } from '../core/errors.js';
-import { fileList } from '../core/destination/file-list.js';
+import { fileList, readerPath } from '../core/destination/file-list.js';
 import { adviceOf } from '../core/text/advice.js';
 import { formatUri } from '../core/uri.js';
 import type { Logger } from '../ports/logger.js';
@@ -52,7 +52,8 @@ export async function describeRoot(
     const { config, derived } = libraryConfig(destination, options, env);
     if (list) {
       const files = await readDirectly(config, destination, { buildApp, logger });
-      return { files: fileList(spellDestination(destination, written), files), warnings };
+      const directory = spellDestination(destination, written);
+      return { directory: readerPath(directory, ''), files: fileList(directory, files), warnings };
     }
     const { roots } = await resolveStagings(config, { buildApp, logger, destination });
     onResolved(roots);

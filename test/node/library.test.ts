@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { Readable, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
@@ -46,6 +47,22 @@ const setups: typeof onS3 = [
 ];
 
 describe.each(setups)('runJob on %s', (_name, lake, options) => {
+  it('replacePartitions replaces exactly those, and is never taken for unset', async () => {
+    const table = lake.newTable();
+    const write = (more: object, ...names: string[]): ReturnType<typeof runJob> =>
+      runJob(table, { ...options(), ...more }, (job) =>
+        Promise.all(names.map((name) => job.writeFile(name, 'x'))),
+      );
+    await write({}, 'day=1/a', 'day=2/b', 'day=3/c');
+    for (const replacePartitions of [[], undefined, 'day=1']) {
+      await expect(write({ conflictMode: 'overwrite', replacePartitions })).rejects.toMatchObject({
+        reason: 'INVALID_FIELD',
+      });
+    }
+    await write({ replacePartitions: ['day=1', 'day=2'] }, 'day=1/n');
+    expect(await lake.read(table)).toEqual({ 'day=1/n': 'x', 'day=3/c': 'x', _SUCCESS: '' });
+  });
+
   it('runJob reports its changes and paths, and keeps the shape of its result', async () => {
     const table = lake.newTable();
     const write = (...names: string[]): ReturnType<typeof runJob> =>
@@ -346,4 +363,14 @@ it.each(onS3)('on %s, an overwrite of a whole bucket is refused', async (_name, 
     Promise.reject(new Error('the job has begun')),
   );
   await expect(job).rejects.toThrow('would delete the data in all its directories');
+});
+
+it('replacePartitions does not delete a file that was written past the job', async () => {
+  const table = disk.newTable();
+  const job = runJob(table, { replacePartitions: ['day=1'] }, () => {
+    mkdirSync(`${table}/day=1`, { recursive: true });
+    writeFileSync(`${table}/day=1/past`, 'rows');
+  });
+  await expect(job).rejects.toThrow('day=1/past, which was written during the job');
+  expect(await disk.read(table)).toEqual({ 'day=1/past': 'rows' });
 });

@@ -59,6 +59,37 @@ describe.each([
     expect(await lake.read(table)).toEqual({ ...second, '.hidden': 'h', _SUCCESS: '' });
   });
 
+  it('`publish --partition` replaces exactly those partitions, and its dry run agrees', async () => {
+    const table = lake.newTable();
+    await command(
+      'publish',
+      disk.directoryWith({ 'day=1/a': 'a', 'day=2/h=1/b': 'b', 'day=3/c': 'c' }),
+      table,
+    );
+    const backfill = (files: Files, ...flags: string[]) =>
+      command(
+        'publish',
+        disk.directoryWith(files),
+        table,
+        '--partition=day=1',
+        '--partition=day=2',
+        ...flags,
+      );
+    expect(linesOf(await backfill({ 'day=1/n': 'n' }, '--dry-run', '--json'))).toMatchObject([
+      { action: 'upload', path: 'day=1/n' },
+      { action: 'delete', path: 'day=1/a' },
+      { action: 'delete', path: 'day=2/h=1/b' },
+      { deleted: 2 },
+    ]);
+    for (const flags of [['--dry-run'], []])
+      expect((await backfill({ 'day=3/n': 'n' }, ...flags)).stderr).toContain(
+        'their directory to --partition,',
+      );
+    expect((await backfill({ 'day=1/n': 'n' }, '--mode=append')).stderr).toContain('but --mode is append');
+    await backfill({ 'day=1/n': 'n' });
+    expect(await lake.read(table)).toEqual({ 'day=1/n': 'n', 'day=3/c': 'c', _SUCCESS: '' });
+  });
+
   it.each(['append', 'overwrite', 'fail'])(
     'a repeated `publish` with a key changes nothing in mode %s',
     async (mode) => {

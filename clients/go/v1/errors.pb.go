@@ -40,7 +40,8 @@ const (
 	// request; retrying it unchanged will not help.
 	ErrorReason_ERROR_REASON_INVALID_FIELD ErrorReason = 1
 	// INVALID_ARGUMENT: a file's URI is not below the job's destination, or
-	// contains a forbidden path segment.
+	// contains a forbidden path segment. Also: a job has a data file outside its
+	// named partitions, and is aborted.
 	ErrorReason_ERROR_REASON_PATH_OUTSIDE_DESTINATION ErrorReason = 2
 	// INVALID_ARGUMENT: the file's key is longer than the store allows.
 	ErrorReason_ERROR_REASON_KEY_TOO_LONG ErrorReason = 3

@@ -103,6 +103,9 @@ const (
 	ConflictScope_CONFLICT_SCOPE_PARTITIONS ConflictScope = 2
 	// The directories that `conflict_paths` names.
 	ConflictScope_CONFLICT_SCOPE_PATHS ConflictScope = 3
+	// With CONFLICT_MODE_REPLACE, the directories that `replace_partitions` names,
+	// whether or not they get files. A daemon without this scope rejects the job.
+	ConflictScope_CONFLICT_SCOPE_NAMED_PARTITIONS ConflictScope = 4
 )
 
 // Enum value maps for ConflictScope.
@@ -112,12 +115,14 @@ var (
 		1: "CONFLICT_SCOPE_DESTINATION",
 		2: "CONFLICT_SCOPE_PARTITIONS",
 		3: "CONFLICT_SCOPE_PATHS",
+		4: "CONFLICT_SCOPE_NAMED_PARTITIONS",
 	}
 	ConflictScope_value = map[string]int32{
-		"CONFLICT_SCOPE_UNSPECIFIED": 0,
-		"CONFLICT_SCOPE_DESTINATION": 1,
-		"CONFLICT_SCOPE_PARTITIONS":  2,
-		"CONFLICT_SCOPE_PATHS":       3,
+		"CONFLICT_SCOPE_UNSPECIFIED":      0,
+		"CONFLICT_SCOPE_DESTINATION":      1,
+		"CONFLICT_SCOPE_PARTITIONS":       2,
+		"CONFLICT_SCOPE_PATHS":            3,
+		"CONFLICT_SCOPE_NAMED_PARTITIONS": 4,
 	}
 )
 
@@ -455,9 +460,24 @@ type JobOptions struct {
 	// UNSUPPORTED if the store cannot apply it, and with PRINCIPAL_NOT_ALLOWED if
 	// the root does not allow it. Encryption can turn inline files off, so use the
 	// limits in SetupTaskResponse.
-	Protection    *Protection `protobuf:"bytes,14,opt,name=protection,proto3" json:"protection,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Protection *Protection `protobuf:"bytes,14,opt,name=protection,proto3" json:"protection,omitempty"`
+	// REQUIRED with CONFLICT_SCOPE_NAMED_PARTITIONS, and not allowed otherwise. 1 to
+	// 10,000 directories below the destination, such as `year=2026/month=3`. Each is
+	// relative to the destination, spelled as in the store, and not hidden. The
+	// commit fails with PATH_OUTSIDE_DESTINATION if the job has a data file outside
+	// them, and with DESTINATION_EXISTS if another spelling of a name has data and
+	// is not named. It warns of a name that has neither old nor new data.
+	ReplacePartitions []string `protobuf:"bytes,15,rep,name=replace_partitions,json=replacePartitions,proto3" json:"replace_partitions,omitempty"`
+	// OPTIONAL, with CONFLICT_SCOPE_NAMED_PARTITIONS. If true, each partition in the
+	// named directories still exists as a directory after the commit, because a
+	// catalog may list it. On an object store, an emptied one gets a marker.
+	KeepPartitionDirectories bool `protobuf:"varint,16,opt,name=keep_partition_directories,json=keepPartitionDirectories,proto3" json:"keep_partition_directories,omitempty"`
+	// OPTIONAL, with protocol version 5. If true, the commit fails with
+	// DESTINATION_EXISTS, before anything changes, if it would empty a partition.
+	// FileChanges.emptied_partitions defines that.
+	RefuseEmptiedPartitions bool `protobuf:"varint,17,opt,name=refuse_emptied_partitions,json=refuseEmptiedPartitions,proto3" json:"refuse_emptied_partitions,omitempty"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *JobOptions) Reset() {
@@ -586,6 +606,27 @@ func (x *JobOptions) GetProtection() *Protection {
 		return x.Protection
 	}
 	return nil
+}
+
+func (x *JobOptions) GetReplacePartitions() []string {
+	if x != nil {
+		return x.ReplacePartitions
+	}
+	return nil
+}
+
+func (x *JobOptions) GetKeepPartitionDirectories() bool {
+	if x != nil {
+		return x.KeepPartitionDirectories
+	}
+	return false
+}
+
+func (x *JobOptions) GetRefuseEmptiedPartitions() bool {
+	if x != nil {
+		return x.RefuseEmptiedPartitions
+	}
+	return false
 }
 
 // How the store protects the objects of a job. No field holds a secret.
@@ -2472,9 +2513,14 @@ type FileChanges struct {
 	Deleted int64 `protobuf:"varint,3,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	// The files that appeared after the job's read, and stayed because of
 	// `keep_new_files`.
-	Kept          int64 `protobuf:"varint,4,opt,name=kept,proto3" json:"kept,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Kept int64 `protobuf:"varint,4,opt,name=kept,proto3" json:"kept,omitempty"`
+	// The partitions that had data and have none now. A partition is the innermost
+	// directory above a data file that is called `name=value` or that the job's
+	// options list, but not the destination. Files that AddRemovals has named one
+	// by one do not count.
+	EmptiedPartitions int64 `protobuf:"varint,5,opt,name=emptied_partitions,json=emptiedPartitions,proto3" json:"emptied_partitions,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *FileChanges) Reset() {
@@ -2531,6 +2577,13 @@ func (x *FileChanges) GetDeleted() int64 {
 func (x *FileChanges) GetKept() int64 {
 	if x != nil {
 		return x.Kept
+	}
+	return 0
+}
+
+func (x *FileChanges) GetEmptiedPartitions() int64 {
+	if x != nil {
+		return x.EmptiedPartitions
 	}
 	return 0
 }
@@ -4488,9 +4541,11 @@ type DescribeDeletionsResponse struct {
 	// The files that AddRemovals has named so far.
 	Files []string `protobuf:"bytes,3,rep,name=files,proto3" json:"files,omitempty"`
 	// The directories that AddRemovals has named so far.
-	Directories   []string `protobuf:"bytes,4,rep,name=directories,proto3" json:"directories,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Directories []string `protobuf:"bytes,4,rep,name=directories,proto3" json:"directories,omitempty"`
+	// The job's `replace_partitions`.
+	ReplacePartitions []string `protobuf:"bytes,5,rep,name=replace_partitions,json=replacePartitions,proto3" json:"replace_partitions,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *DescribeDeletionsResponse) Reset() {
@@ -4547,6 +4602,13 @@ func (x *DescribeDeletionsResponse) GetFiles() []string {
 func (x *DescribeDeletionsResponse) GetDirectories() []string {
 	if x != nil {
 		return x.Directories
+	}
+	return nil
+}
+
+func (x *DescribeDeletionsResponse) GetReplacePartitions() []string {
+	if x != nil {
+		return x.ReplacePartitions
 	}
 	return nil
 }
@@ -5145,7 +5207,7 @@ var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\n" +
-	"!commitbridge/v1/job_service.proto\x12\x0fcommitbridge.v1\x1a\x1ccommitbridge/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x86\x06\n" +
+	"!commitbridge/v1/job_service.proto\x12\x0fcommitbridge.v1\x1a\x1ccommitbridge/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xaf\a\n" +
 	"\n" +
 	"JobOptions\x12B\n" +
 	"\rconflict_mode\x18\x01 \x01(\x0e2\x1d.commitbridge.v1.ConflictModeR\fconflictMode\x12E\n" +
@@ -5165,7 +5227,10 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x0fidempotency_key\x18\r \x01(\tH\x00R\x0eidempotencyKey\x88\x01\x01\x12;\n" +
 	"\n" +
 	"protection\x18\x0e \x01(\v2\x1b.commitbridge.v1.ProtectionR\n" +
-	"protectionB\x12\n" +
+	"protection\x12-\n" +
+	"\x12replace_partitions\x18\x0f \x03(\tR\x11replacePartitions\x12<\n" +
+	"\x1akeep_partition_directories\x18\x10 \x01(\bR\x18keepPartitionDirectories\x12:\n" +
+	"\x19refuse_emptied_partitions\x18\x11 \x01(\bR\x17refuseEmptiedPartitionsB\x12\n" +
 	"\x10_idempotency_key\"\xe8\x01\n" +
 	"\n" +
 	"Protection\x12\x1e\n" +
@@ -5305,12 +5370,13 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\twindow_ms\x18\x03 \x01(\x03H\x01R\bwindowMs\x88\x01\x01B\v\n" +
 	"\t_queue_msB\f\n" +
 	"\n" +
-	"_window_ms\"m\n" +
+	"_window_ms\"\x9c\x01\n" +
 	"\vFileChanges\x12\x14\n" +
 	"\x05added\x18\x01 \x01(\x03R\x05added\x12\x1a\n" +
 	"\breplaced\x18\x02 \x01(\x03R\breplaced\x12\x18\n" +
 	"\adeleted\x18\x03 \x01(\x03R\adeleted\x12\x12\n" +
-	"\x04kept\x18\x04 \x01(\x03R\x04kept\"&\n" +
+	"\x04kept\x18\x04 \x01(\x03R\x04kept\x12-\n" +
+	"\x12emptied_partitions\x18\x05 \x01(\x03R\x11emptiedPartitions\"&\n" +
 	"\x0ePublishedPaths\x12\x14\n" +
 	"\x05paths\x18\x01 \x03(\tR\x05paths\"\x9e\x01\n" +
 	"\x1fCommitJobWithPendingsetsRequest\x12:\n" +
@@ -5437,12 +5503,13 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x10files_must_exist\x18\x04 \x01(\bR\x0efilesMustExist\"\x15\n" +
 	"\x13AddRemovalsResponse\"E\n" +
 	"\x18DescribeDeletionsRequest\x12)\n" +
-	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"\xde\x01\n" +
+	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"\x8d\x02\n" +
 	"\x19DescribeDeletionsResponse\x12B\n" +
 	"\rconflict_mode\x18\x01 \x01(\x0e2\x1d.commitbridge.v1.ConflictModeR\fconflictMode\x12E\n" +
 	"\x0econflict_scope\x18\x02 \x01(\x0e2\x1e.commitbridge.v1.ConflictScopeR\rconflictScope\x12\x14\n" +
 	"\x05files\x18\x03 \x03(\tR\x05files\x12 \n" +
-	"\vdirectories\x18\x04 \x03(\tR\vdirectories\"e\n" +
+	"\vdirectories\x18\x04 \x03(\tR\vdirectories\x12-\n" +
+	"\x12replace_partitions\x18\x05 \x03(\tR\x11replacePartitions\"e\n" +
 	"\x17FindOmittedTasksRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x1f\n" +
 	"\vknown_tasks\x18\x02 \x03(\tR\n" +
@@ -5487,12 +5554,13 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x19CONFLICT_MODE_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14CONFLICT_MODE_APPEND\x10\x01\x12\x16\n" +
 	"\x12CONFLICT_MODE_FAIL\x10\x02\x12\x19\n" +
-	"\x15CONFLICT_MODE_REPLACE\x10\x03*\x88\x01\n" +
+	"\x15CONFLICT_MODE_REPLACE\x10\x03*\xad\x01\n" +
 	"\rConflictScope\x12\x1e\n" +
 	"\x1aCONFLICT_SCOPE_UNSPECIFIED\x10\x00\x12\x1e\n" +
 	"\x1aCONFLICT_SCOPE_DESTINATION\x10\x01\x12\x1d\n" +
 	"\x19CONFLICT_SCOPE_PARTITIONS\x10\x02\x12\x18\n" +
-	"\x14CONFLICT_SCOPE_PATHS\x10\x03*c\n" +
+	"\x14CONFLICT_SCOPE_PATHS\x10\x03\x12#\n" +
+	"\x1fCONFLICT_SCOPE_NAMED_PARTITIONS\x10\x04*c\n" +
 	"\vTaskRecords\x12\x1c\n" +
 	"\x18TASK_RECORDS_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13TASK_RECORDS_CLIENT\x10\x01\x12\x17\n" +

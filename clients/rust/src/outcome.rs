@@ -34,7 +34,12 @@ impl KnownOutcome {
     /// Learns from an error of CommitJob or AbortJob.
     pub fn learn_from(&self, error: &Error) {
         match error.reason() {
-            "DESTINATION_EXISTS" | "DUPLICATE_KEY" | "JOB_ABORTED" | "KEY_IN_DOUBT" | "WINNER_NOT_COMMITTED" => {
+            "DESTINATION_EXISTS"
+            | "DUPLICATE_KEY"
+            | "JOB_ABORTED"
+            | "KEY_IN_DOUBT"
+            | "PATH_OUTSIDE_DESTINATION"
+            | "WINNER_NOT_COMMITTED" => {
                 self.learn(Outcome::NotPublished);
             }
             "TABLE_DAMAGED" => self.learn(Outcome::Unknown),

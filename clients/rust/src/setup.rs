@@ -59,6 +59,7 @@ pub struct JobBuilder {
     attributes: ObjectAttributes,
     empty_success_marker: bool,
     idempotency_key: Option<String>,
+    partitions: Option<Vec<String>>,
 }
 
 impl JobBuilder {
@@ -69,6 +70,7 @@ impl JobBuilder {
             attributes: ObjectAttributes::default(),
             empty_success_marker: true,
             idempotency_key: None,
+            partitions: None,
         }
     }
 
@@ -76,6 +78,15 @@ impl JobBuilder {
     /// published; see [`Job::already_committed`]. An empty key makes [`JobBuilder::begin`] fail.
     pub fn idempotency_key(self, key: impl Into<String>) -> Self {
         Self { idempotency_key: Some(key.into()), ..self }
+    }
+
+    /// Makes the job an overwrite of exactly these directories, such as `day=1`, also of those that get no file. A
+    /// data file outside them fails the job. An empty list or [`ConflictMode::Fail`] makes [`JobBuilder::begin`] fail.
+    pub fn replace_partitions(mut self, directories: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        if matches!(self.options.conflict_mode, ConflictMode::Append) {
+            self.options.conflict_mode = ConflictMode::Replace;
+        }
+        Self { partitions: Some(directories.into_iter().map(Into::into).collect()), ..self }
     }
 
     /// Gives every file the attributes.
@@ -90,7 +101,7 @@ impl JobBuilder {
 
     /// Begins the job.
     pub async fn begin(self) -> Result<Job, Error> {
-        let Self { destination, options, attributes, empty_success_marker, idempotency_key } = self;
+        let Self { destination, options, attributes, empty_success_marker, idempotency_key, partitions } = self;
         let daemon = options.daemon.unwrap_or_else(Daemon::from_env);
         let connection = Connection::to(&daemon)?;
         let destination = destination.trim_end_matches('/').to_owned();
@@ -101,7 +112,11 @@ impl JobBuilder {
             setup_id: random_id(),
             options: Some(crate::v1::JobOptions {
                 conflict_mode: options.conflict_mode as i32,
-                conflict_scope: options.conflict_scope as i32,
+                conflict_scope: match partitions {
+                    Some(_) => crate::v1::ConflictScope::NamedPartitions as i32,
+                    None => options.conflict_scope as i32,
+                },
+                replace_partitions: partitions.unwrap_or_default(),
                 skip_success_marker: options.no_success_marker,
                 empty_success_marker,
                 publish_manifest: options.publish_manifest,

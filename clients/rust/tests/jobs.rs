@@ -392,3 +392,25 @@ async fn an_overwrite_of_a_whole_bucket_is_refused() {
     let refusal = Job::begin("s3://lake/", options).await.err().unwrap();
     assert!(refusal.to_string().contains("would delete the data in all its directories"), "{refusal}");
 }
+
+#[tokio::test]
+async fn named_partitions_are_replaced_even_without_files() {
+    let old = begin("named").await;
+    for path in ["day=1/old", "day=2/old"] {
+        write(&old, path, "old", FileOptions::default()).await.unwrap();
+    }
+    old.commit().await.unwrap();
+    let naming = |days: &[&str]| {
+        Job::builder("s3://lake/named", JobOptions::default()).replace_partitions(days.iter().copied()).begin()
+    };
+    assert_eq!(naming(&[]).await.err().unwrap().reason(), "INVALID_FIELD");
+
+    let outside = naming(&["day=1"]).await.unwrap();
+    write(&outside, "day=2/new", "new", FileOptions::default()).await.unwrap();
+    assert_eq!(outside.commit().await.unwrap_err().reason(), "PATH_OUTSIDE_DESTINATION");
+    assert_eq!(outside.outcome(), Outcome::NotPublished);
+    outside.abort("refused").await.unwrap();
+
+    naming(&["day=1"]).await.unwrap().commit().await.unwrap();
+    assert_eq!(objects("named"), one("day=2/old", "old"));
+}

@@ -1,7 +1,7 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { directoriesAbove } from '../../core/destination/directories.js';
 import { missingFile, type ReadComparison } from '../../core/job/read-files.js';
-import { removedUris } from '../../core/job/removals.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import { DeletionList } from '../../core/records/plan.js';
 import { compareUtf8 } from '../../core/text/utf8.js';
 import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
@@ -52,13 +52,12 @@ export async function dataDirectories({ destination }: Job, keys: OutputKeys): P
 /** Returns a test of whether the commit would delete a data file if that file existed. */
 async function deletionTest(job: Job, keys: OutputKeys): Promise<(file: StoreUri) => boolean> {
   const { destination, record } = job;
-  const removed = removedUris(destination, record.removals);
+  const replacement = replacementOf(record);
+  const removed = replacement.removedIn(destination);
   const files = new Set(removed.files.map(formatUri));
   const trees = new Set(removed.directories.map(formatUri));
   const shallow = new Set<string>();
-  for (const { uri, isShallow } of record.options.conflictMode === 'replace'
-    ? await directoriesOf(job, keys)
-    : [])
+  for (const { uri, isShallow } of replacement.action === 'delete' ? await directoriesOf(job, keys) : [])
     (isShallow ? shallow : trees).add(formatUri(uri));
   return (file) => {
     const isIn = (places: ReadonlySet<string>, key: string): boolean =>

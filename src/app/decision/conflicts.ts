@@ -1,17 +1,18 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import type { ReadComparison } from '../../core/job/read-files.js';
-import { removedUris } from '../../core/job/removals.js';
+import { replacementOf, type ReplacedDirectory } from '../../core/job/replacement.js';
+import { PartitionRows } from '../../core/destination/partition-rows.js';
 import { Partitions } from '../../core/destination/partitions.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList } from '../../core/records/plan.js';
-import { isSameBucket, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
+import { isSameBucket, isWithin, type StoreUri } from '../../core/uri.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import type { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
 import type { DecisionContext, Writer } from './context.js';
 import { keptFilesWarnings } from '../../core/destination/kept-files.js';
-import { conflictOf, listConflicts, type Conflict, type Directory } from './list-conflicts.js';
+import { conflictOf, listConflicts, type Conflict } from './list-conflicts.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
 import { OutputDirectories, OwnKeys, type OutputKeys } from './output-keys.js';
 import { refuseRivalOutput } from './rival-output.js';
@@ -23,6 +24,8 @@ export interface Conflicts {
   readonly blockers: ReadonlyMap<string, string>;
   /** How many of the deletions are files. */
   readonly deletedFiles: number;
+  /** It has the existing files of the replaced and removed directories. */
+  readonly rows: PartitionRows;
   readonly warnings: readonly string[];
 }
 
@@ -40,7 +43,9 @@ export async function judgeConflicts(
   keys: OutputKeys,
   comparison: ReadComparison | undefined,
 ): Promise<Conflicts> {
-  const { conflictMode, replaceHidden = false } = job.record.options;
+  const replacement = replacementOf(job.record);
+  const { action, withHidden, keepsDirectories } = replacement;
+  const rows = new PartitionRows(job.destination, replacement.directoriesIn(job.destination));
   const deletions = new DeletionList();
   const blockers = new Map<string, string>();
   const own = new OwnKeys(keys);
@@ -48,11 +53,17 @@ export async function judgeConflicts(
   let deletedFiles = 0;
   const add = async (object: Conflict): Promise<void> => {
     if (object.key.endsWith('/')) {
-      if (!(await needed.has({ ...object, key: object.key.slice(0, -1) }))) deletions.add(object);
+      const directory = { ...object, key: object.key.slice(0, -1) };
+      const stays = (keepsDirectories && rows.isPartition(directory)) || (await needed.has(directory));
+      if (!stays) deletions.add(object);
       return;
     }
     if (await own.has(object)) return;
-    if (comparison?.mayDelete(object) === false) return;
+    if (comparison?.mayDelete(object) === false) {
+      rows.addNew(object);
+      return;
+    }
+    if (object.sizeBytes > 0 && object.isSingle !== true) rows.addOld(object);
     if ((await hasRealDirectories(ctx, object)) && (await needed.has(object)))
       blockers.set(uriOf(object), object.etag);
     deletions.add(object);
@@ -62,21 +73,21 @@ export async function judgeConflicts(
   // `replace` may find the same objects again.
   const removed = new Set<string>();
   for await (const object of removedObjects(ctx, job, needed)) {
-    if (conflictMode !== 'append') removed.add(uriOf(object));
+    if (action !== 'keep') removed.add(uriOf(object));
     await add(object);
   }
-  if (conflictMode === 'append') {
+  if (action === 'keep') {
     await refuseRivalOutput(job, needed);
-    return { deletions, blockers, deletedFiles, warnings: [] };
+    return { deletions, blockers, deletedFiles, rows, warnings: [] };
   }
 
   const directories = await directoriesOf(job, keys);
-  const spared = conflictMode === 'replace' && !replaceHidden ? new DeletionList() : undefined;
-  const emptying = { withHidden: replaceHidden, needed, spared };
+  const spared = action === 'delete' && !withHidden ? new DeletionList() : undefined;
+  const emptying = { withHidden, needed, spared };
   for await (const object of listConflicts(ctx, job, directories, emptying))
     if (removed.size === 0 || !removed.has(uriOf(object))) await add(object);
   const isGone = async (file: StoreUri): Promise<boolean> => removed.has(uriOf(file)) || own.has(file);
-  return { deletions, blockers, deletedFiles, warnings: await keptFilesWarnings(spared ?? [], isGone) };
+  return { deletions, blockers, deletedFiles, rows, warnings: await keptFilesWarnings(spared ?? [], isGone) };
 }
 
 /** Yields each existing object that the job's removals name, once. */
@@ -87,7 +98,7 @@ async function* removedObjects(
 ): AsyncGenerator<Conflict> {
   const { destination, record } = job;
   if (record.removals === undefined) return;
-  const removed = removedUris(destination, record.removals);
+  const removed = replacementOf(record).removedIn(destination);
   const rewritten = new Set(markerAndManifestsOf(job).map(({ key }) => key));
   const files = new Set(removed.files.map(({ key }) => key));
 
@@ -109,37 +120,28 @@ async function* removedObjects(
         `the job removes ${uriOf(uri)}, which no longer exists. Another job has probably replaced that file, so this job's output would duplicate its rows. Run the job again`,
       );
     }
-    return head === undefined ? [] : [conflictOf(uri, head)];
+    return head === undefined ? [] : [{ ...conflictOf(uri, head), isSingle: true }];
   });
   yield* found.flat();
 }
 
 /** The directories that the job's conflict mode applies to. */
-export async function directoriesOf(job: Writer, outputs: OutputKeys): Promise<Directory[]> {
-  const { conflictScope, conflictPaths, allowOtherLocations } = job.record.options;
-  switch (conflictScope) {
-    case 'destination':
-      return [{ uri: job.destination, isShallow: false, mayBeFile: true }];
-    case 'paths':
-      return conflictPaths.map((path) => ({
-        uri: parseUri(path, 'options.conflict_paths'),
-        isShallow: false,
-        mayBeFile: true,
-      }));
-    case 'partitions': {
-      const directories: Directory[] = [];
-      const { destination } = job;
-      for (const { scheme, bucket, keys } of outputs.buckets) {
-        const holdsDestination = isSameBucket({ scheme, bucket }, destination);
-        const partitions = new Partitions(
-          holdsDestination ? destination.key : undefined,
-          allowOtherLocations,
-        );
-        for await (const block of keys.blocks()) for (const key of block) partitions.add(key);
-        for (const { key, isShallow } of partitions)
-          directories.push({ uri: { scheme, bucket, key }, isShallow });
-      }
-      return directories;
-    }
+export async function directoriesOf(
+  { destination, record }: Writer,
+  outputs: OutputKeys,
+): Promise<ReplacedDirectory[]> {
+  const replacement = replacementOf(record);
+  if (replacement.extent !== 'written') return replacement.directoriesIn(destination);
+  const directories: ReplacedDirectory[] = [];
+  for (const { scheme, bucket, keys } of outputs.buckets) {
+    const holdsDestination = isSameBucket({ scheme, bucket }, destination);
+    const partitions = new Partitions(
+      holdsDestination ? destination.key : undefined,
+      record.options.allowOtherLocations,
+    );
+    for await (const block of keys.blocks()) for (const key of block) partitions.add(key);
+    for (const { key, isShallow } of partitions)
+      directories.push({ uri: { scheme, bucket, key }, isShallow });
   }
+  return directories;
 }

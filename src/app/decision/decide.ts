@@ -2,6 +2,7 @@ import { CommitterError, isCommitterError, msg } from '../../core/errors.js';
 import type { FileChanges } from '../../core/job/file-changes.js';
 import type { JobState } from '../../core/job/job-state.js';
 import { ReadComparison, type ReadFiles } from '../../core/job/read-files.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import { Scope } from '../../core/queue/scope.js';
 import type { CommitDecision } from '../../core/records/decision.js';
@@ -39,6 +40,7 @@ import {
 } from './overwrites.js';
 import { checkPartitionSpellings } from './partition-spellings.js';
 import { PlanWriter, type Affected } from './plan-writer.js';
+import { judgePartitions, refuseUnnamedOutput } from './replaced-partitions.js';
 import { refuseBrokenSinks } from './stream-sinks.js';
 
 export interface CommitRequest extends NamedWinners {
@@ -57,6 +59,7 @@ export interface CommitRequest extends NamedWinners {
 const refusals = [
   'DUPLICATE_KEY',
   'DESTINATION_EXISTS',
+  'PATH_OUTSIDE_DESTINATION',
   'TOO_MANY_FILES',
   'JOB_ABORTED',
   'KEY_IN_DOUBT',
@@ -220,10 +223,11 @@ export async function judge(
   readFiles: ReadFiles | undefined,
 ): Promise<Judged> {
   const { keys } = winners;
+  await refuseUnnamedOutput(job, keys);
   const comparison = readFiles && new ReadComparison(readFiles);
   const judged = judgeConflicts(ctx, job, keys, comparison);
   // In mode `fail`, await this check first. It may fail quickly, and the next can cost one request per key.
-  if (job.record.options.conflictMode === 'fail') await judged;
+  if (replacementOf(job.record).action === 'forbid') await judged;
   const [{ blockers, deletedFiles, warnings, ...conflicts }, found, spellings, isHidden] = await allDone(
     judged,
     findOverwrites(ctx, keys),
@@ -235,6 +239,7 @@ export async function judge(
   refuseOverwrites(job, [...found.keys()].sort());
   if (comparison !== undefined) await finishComparison(ctx, job, keys, comparison, found);
   refuseTakenNames(job, found, readFiles?.freePaths ?? []);
+  const partitions = await judgePartitions(job, keys, conflicts.rows);
   const deletions = withoutKeptDirectories(conflicts.deletions, comparison?.keptIn ?? []);
   const kept = comparison?.kept ?? 0;
   const [trial] = await allDone(
@@ -256,8 +261,9 @@ export async function judge(
       replaced: found.size,
       deleted: deletedFiles,
       ...(kept > 0 && { kept }),
+      ...(partitions.emptied > 0 && { emptiedPartitions: partitions.emptied }),
     },
-    warnings: [...spellings, ...warnings],
+    warnings: [...spellings, ...partitions.warnings, ...warnings],
   };
 }
 

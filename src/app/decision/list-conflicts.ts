@@ -3,6 +3,7 @@ import { isDataObject } from '../../core/destination/data-objects.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { directoriesAbove, misleadsWhenEmpty } from '../../core/destination/directories.js';
 import { CommitterError, msg } from '../../core/errors.js';
+import { replacementOf, type ReplacedDirectory } from '../../core/job/replacement.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList, type Deletion } from '../../core/records/plan.js';
 import { isSuccessMarker } from '../../core/records/success-marker.js';
@@ -20,20 +21,11 @@ import { mayAffectReaders } from '../../core/destination/kept-files.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
 import type { OutputDirectories } from './output-keys.js';
 
-export interface Directory {
-  readonly uri: StoreUri;
-  /** Covers only the directory's direct children. */
-  readonly isShallow: boolean;
-  /**
-   * Also check for a file with the directory's name, because it would hide the directory from readers. That
-   * costs a request, so by default it is done only for a real directory that the job replaces.
-   */
-  readonly mayBeFile?: boolean;
-}
-
 /** An existing object that the job would delete. */
 export interface Conflict extends Deletion {
   readonly sizeBytes: number;
+  /** The job removes it by name, so nothing is known of the other files in its directory. */
+  readonly isSingle?: boolean;
 }
 
 export function conflictOf(
@@ -62,11 +54,13 @@ export const maxListings = 128;
 export async function* listConflicts(
   ctx: DecisionContext,
   job: Job,
-  directories: readonly Directory[],
+  directories: readonly ReplacedDirectory[],
   { withHidden, needed, spared }: Emptying,
 ): AsyncGenerator<Conflict> {
   const limit = Math.min(maxListings, ctx.options.completeConcurrency);
-  const list = async (directory: Directory): Promise<readonly [Iterable<Conflict>, Iterable<Deletion>]> => {
+  const list = async (
+    directory: ReplacedDirectory,
+  ): Promise<readonly [Iterable<Conflict>, Iterable<Deletion>]> => {
     const how = {
       withHidden: withHidden && !directory.isShallow,
       needed,
@@ -81,10 +75,10 @@ export async function* listConflicts(
 }
 
 /** Drops the directories that are inside another one, and sorts the rest in listing order. */
-function outermost(directories: readonly Directory[]): Directory[] {
-  const nameOf = ({ uri }: Directory): string => `${formatUri(uri)}/`;
-  const kept: Directory[] = [];
-  let last: Directory | undefined;
+function outermost(directories: readonly ReplacedDirectory[]): ReplacedDirectory[] {
+  const nameOf = ({ uri }: ReplacedDirectory): string => `${formatUri(uri)}/`;
+  const kept: ReplacedDirectory[] = [];
+  let last: ReplacedDirectory | undefined;
   for (const directory of directories.toSorted((a, b) => compareUtf8(nameOf(a), nameOf(b)))) {
     if (last !== undefined && isWithin(last.uri, directory.uri)) continue;
     kept.push(directory);
@@ -96,19 +90,19 @@ function outermost(directories: readonly Directory[]): Directory[] {
 async function conflictsIn(
   ctx: DecisionContext,
   job: Job,
-  { uri, isShallow, mayBeFile }: Directory,
+  { uri, isShallow, mayBeFile }: ReplacedDirectory,
   { withHidden, needed, spared }: Emptying,
 ): Promise<Iterable<Conflict>> {
   const { scheme, bucket, key: directory } = uri;
   const store = ctx.roots.storeOf(uri);
-  const mustBeEmpty = job.record.options.conflictMode === 'fail';
+  const { action } = replacementOf(job.record);
+  const mustBeEmpty = action === 'forbid';
   const found = new PackedList<Conflict>();
   const add = (object: Conflict): void => {
     if (mustBeEmpty) throw holdsData(uri, object);
     found.add(object);
   };
-  const emptiesRealDirectory =
-    job.record.options.conflictMode === 'replace' && (await hasRealDirectories(ctx, uri));
+  const emptiesRealDirectory = action === 'delete' && (await hasRealDirectories(ctx, uri));
   const how: ListPageOptions = {
     ...(isShallow && { delimiter: '/' }),
     ...((withHidden || (!mustBeEmpty && !isShallow)) && { directories: true }),

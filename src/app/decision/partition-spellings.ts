@@ -6,13 +6,14 @@ import {
   spellingPrefixes,
   typedName,
 } from '../../core/destination/partition-names.js';
-import { CommitterError } from '../../core/errors.js';
-import { removedUris } from '../../core/job/removals.js';
+import { CommitterError, msg } from '../../core/errors.js';
+import { replacementOf } from '../../core/job/replacement.js';
+import { settings } from '../../core/text/advice.js';
 import { formatUri, isWithin, joinKey, parentKey, quote, prefixOf, type StoreUri } from '../../core/uri.js';
 import type { ListPageOptions } from '../../ports/object-store.js';
 import { Limit } from '../support/limit.js';
 import { listAll } from '../support/list-all.js';
-import { allDone, mapLimit } from '../support/map-limit.js';
+import { allDone, eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import { directoriesOf } from './conflicts.js';
 import type { DecisionContext, Writer } from './context.js';
@@ -25,7 +26,8 @@ import { OutputDirectories, type OutputKeys } from './output-keys.js';
  *
  * @returns a warning if the column's type or a catalog decides whether the directories are one partition, or
  * if both have data already.
- * @throws CommitterError DESTINATION_EXISTS if the job would certainly split a partition.
+ * @throws CommitterError DESTINATION_EXISTS if the job would certainly split a partition, or might keep rows
+ * of a partition that it names.
  */
 export async function checkPartitionSpellings(
   ctx: DecisionContext,
@@ -36,7 +38,9 @@ export async function checkPartitionSpellings(
   const written = new OutputDirectories(destination, keys);
   const limit = Math.min(maxListings, ctx.options.completeConcurrency);
   const emptied = await emptiedDirectories(job, keys);
-  const table = new Table(ctx, job, new Limit(limit), emptied);
+  const named = record.options.replacePartitions ?? [];
+  const table = new Table(ctx, job, new Limit(limit), [...emptied, ...named]);
+  await refuseOtherSpellings(table, named, limit);
   const found = await mapLimit(emptied, limit, async (own) => {
     const pairs: { own: string; other: string; isSplit: boolean }[] = [];
     if (!(await written.has(table.uriOf(own)))) return pairs;
@@ -66,11 +70,24 @@ export async function checkPartitionSpellings(
   ];
 }
 
+/** A job that names a partition may be an erasure, so even a possible spelling must not keep its rows. */
+async function refuseOtherSpellings(table: Table, named: readonly string[], limit: number): Promise<void> {
+  await eachLimit(named, limit, async (name) => {
+    for (const other of await table.spellingsOf(name)) {
+      if (!(await table.keepsDataIn(other))) continue;
+      throw new CommitterError(
+        'DESTINATION_EXISTS',
+        msg`cannot replace the partition ${quote(name)} of ${formatUri(table.uriOf(''))}, because ${quote(other)} is another spelling of it and would keep its rows. Add ${quote(other)} to ${settings.replacePartitions}, so that the job replaces both`,
+      );
+    }
+  });
+}
+
 /** Relative paths of the subdirectories that the job replaces, removes or requires to be empty. */
 async function emptiedDirectories(job: Writer, keys: OutputKeys): Promise<Set<string>> {
   const { destination, record } = job;
   const paths = new Set(record.removals?.directories);
-  if (record.options.conflictMode !== 'append' && record.options.conflictScope === 'partitions') {
+  if (replacementOf(record).extent === 'written') {
     for (const { uri } of await directoriesOf(job, keys))
       if (isWithin(destination, uri)) paths.add(uri.key.slice(prefixOf(destination).length));
   }
@@ -98,8 +115,9 @@ class Table {
         this.#partitions.set(name, (this.#partitions.get(name) ?? 0) + 1);
       }
     }
-    const { files, directories } = removedUris(job.destination, job.record.removals);
-    this.#removed = new Set([...files, ...directories].map(({ key }) => key));
+    const { files, directories } = replacementOf(job.record).removedIn(job.destination);
+    const named = (job.record.options.replacePartitions ?? []).map((name) => this.uriOf(name));
+    this.#removed = new Set([...files, ...directories, ...named].map(({ key }) => key));
   }
 
   uriOf(path: string): StoreUri {
@@ -121,7 +139,8 @@ class Table {
     return (await allDone(...parents.map(spellingsIn))).flat();
   }
 
-  keepsDataIn(path: string): Promise<boolean> {
+  async keepsDataIn(path: string): Promise<boolean> {
+    if (this.#isRemoved(this.uriOf(path).key)) return false;
     return this.hasDataIn(path, (key) => !this.#isRemoved(key));
   }
 

@@ -1,3 +1,4 @@
+import { replacementOf } from '../../core/job/replacement.js';
 import { DeletionList, type Plan } from '../../core/records/plan.js';
 import type { Job } from '../records/job.js';
 import type { Winners } from './find-winners.js';
@@ -27,8 +28,7 @@ export class PlanWriter {
 
   /** The caller may ignore a failure, which {@link write} repeats if the plan is needed. */
   async writeLikely(): Promise<void> {
-    const { options, removals } = this.job.record;
-    if (options.conflictMode !== 'append' || removals !== undefined) return;
+    if (!replacementOf(this.job.record).onlyAdds) return;
     if (this.winners.list.length > maxEarlyWinners) return;
     const likely = this.planFor({
       deletions: new DeletionList(),

@@ -4,6 +4,7 @@ import type { DecisionContext, Writer } from './context.js';
 import { OutputKeys } from './output-keys.js';
 import { findOverwrites, refuseOverwrites } from './overwrites.js';
 import { checkPartitionSpellings } from './partition-spellings.js';
+import { refuseUnnamedOutput } from './replaced-partitions.js';
 
 /**
  * Checks the names of a job's files against the table as its commit would, for a dry run. It writes nothing.
@@ -22,6 +23,7 @@ export async function previewCommit(
     keys.add({ ...destination, key: joinKey(destination.key, path) });
     await keys.settled();
   }
+  await refuseUnnamedOutput(writer, keys);
   const warnings = await checkPartitionSpellings(ctx, writer, keys);
   if (forbidsOverwrites(record.options) || record.options.publishManifest === true)
     refuseOverwrites(writer, [...(await findOverwrites(ctx, keys)).keys()].sort());

@@ -1,4 +1,5 @@
 import { brokenSink, logOfSink, logThatMayList } from '../../core/destination/stream-sinks.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import type { DeletionList } from '../../core/records/plan.js';
 import { formatUri, parentKey, parseUri, prefixOf, type StoreUri } from '../../core/uri.js';
 import type { Job } from '../records/job.js';
@@ -22,8 +23,8 @@ export async function refuseBrokenSinks(
   const deletedLogs = new Set<string>();
   // This saves the request for an overwrite of the whole table, which deletes any log.
   const { destination, record } = job;
-  if (record.options.conflictMode === 'replace' && record.options.conflictScope === 'destination')
-    deletedLogs.add(formatUri(logOfSink(destination)));
+  const { action, extent } = replacementOf(record);
+  if (action === 'delete' && extent === 'destination') deletedLogs.add(formatUri(logOfSink(destination)));
   const note = (file: StoreUri): void => {
     const log = logThatMayList(file);
     if (log !== undefined) logs.set(formatUri(log), { log, file });

@@ -1,5 +1,5 @@
 import { CommitterError, msg } from '../../core/errors.js';
-import { removedUris } from '../../core/job/removals.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { idOf, type Neighbours } from '../../core/queue/listing.js';
 import { isExclusive, areasOverlap, withReads, type Dependencies } from '../../core/queue/rules.js';
@@ -113,11 +113,11 @@ export async function passGates(
 /** The directories that receive the job's files, and those in which it deletes or forbids existing files. */
 async function scopeOf(job: Job, outputs: OutputKeys): Promise<Scope> {
   const { destination, record } = job;
-  const scope = new Scope(record.options.conflictMode === 'append' ? [] : await directoriesOf(job, outputs));
+  const scope = new Scope(await directoriesOf(job, outputs));
   const addParentOf = (uri: StoreUri): void => {
     scope.add({ uri: { ...uri, key: parentKey(uri.key) }, isShallow: true });
   };
-  const removed = removedUris(destination, record.removals);
+  const removed = replacementOf(record).removedIn(destination);
   for (const uri of removed.directories) scope.add({ uri, isShallow: false });
   for (const uri of removed.files) addParentOf(uri);
   for await (const { keys, scheme, bucket } of outputs.blocks()) {

@@ -1,7 +1,18 @@
+import { isDataFile } from '../../core/destination/data-objects.js';
 import { harmOfOverwrite } from '../../core/destination/wide-overwrite.js';
-import { CommitterError } from '../../core/errors.js';
+import { CommitterError, msg } from '../../core/errors.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import type { JobOptions } from '../../core/records/job-record.js';
-import { isWithin, parseUri, quote } from '../../core/uri.js';
+import { settings } from '../../core/text/advice.js';
+import {
+  formatUri,
+  isPathSegment,
+  isWithin,
+  joinKey,
+  parseUri,
+  quote,
+  type StoreUri,
+} from '../../core/uri.js';
 import type { JobAddress } from '../records/job-directory.js';
 import type { Roots } from '../records/roots.js';
 
@@ -15,10 +26,11 @@ export function checkReplaceHidden({ replaceHidden, conflictMode }: JobOptions):
 
 export function refuseWideOverwrite(
   { destination }: JobAddress,
-  { conflictMode, conflictScope }: JobOptions,
+  options: JobOptions,
   homeKey: string | undefined,
 ): void {
-  if (conflictMode !== 'replace' || conflictScope !== 'destination') return;
+  const { action, extent } = replacementOf({ options });
+  if (action !== 'delete' || extent !== 'destination') return;
   const harm = harmOfOverwrite(destination, homeKey);
   if (harm === undefined) return;
   throw new CommitterError(
@@ -27,12 +39,59 @@ export function refuseWideOverwrite(
   );
 }
 
+/** Checks the directories that the job names, and that the caller may write to each. */
+export function checkConflictScope(
+  roots: Roots,
+  destination: StoreUri,
+  options: JobOptions,
+  principal: string,
+): void {
+  checkConflictPaths(roots, destination, options, principal);
+  checkNamedPartitions(roots, destination, options, principal);
+}
+
+export const maxNamedPartitions = 10_000;
+
+function checkNamedPartitions(
+  roots: Roots,
+  destination: StoreUri,
+  { conflictMode, conflictScope, replacePartitions: names = [], keepPartitionDirectories }: JobOptions,
+  principal: string,
+): void {
+  const invalid = (problem: string): CommitterError =>
+    new CommitterError('INVALID_FIELD', msg`${settings.replacePartitions} ${problem}`);
+  if (conflictScope !== 'named') {
+    if (names.length === 0 && keepPartitionDirectories !== true) return;
+    throw invalid('and options.keep_partition_directories require CONFLICT_SCOPE_NAMED_PARTITIONS');
+  }
+  if (conflictMode !== 'replace') {
+    throw new CommitterError(
+      'INVALID_FIELD',
+      msg`${settings.replacePartitions} needs an overwrite, but ${settings.conflictMode} is ${conflictMode}`,
+    );
+  }
+  if (names.length === 0)
+    throw invalid('is empty, so the job would replace nothing. Name at least one partition');
+  if (names.length > maxNamedPartitions)
+    throw invalid(
+      `has ${names.length} names, and the limit is ${maxNamedPartitions}. Name their parent directories, or split the job`,
+    );
+  for (const name of names) {
+    if (!name.split('/').every(isPathSegment) || !isDataFile('', `${name}/file`)) {
+      throw invalid(
+        `has ${quote(name)}, which is not a partition below the destination. Give a relative path such as day=1 or year=2026/month=3, without a hidden name and without a slash at either end`,
+      );
+    }
+    const uri = formatUri({ ...destination, key: joinKey(destination.key, name) });
+    roots.resolve(parseUri(uri, 'options.replace_partitions'), principal);
+  }
+}
+
 export const maxConflictPaths = 1_000;
 
-/** Checks that the caller may write to each directory that `replace` would empty. */
-export function checkConflictPaths(
+function checkConflictPaths(
   roots: Roots,
-  { destination }: JobAddress,
+  destination: StoreUri,
   { conflictScope, conflictPaths, allowOtherLocations }: JobOptions,
   principal: string,
 ): void {

@@ -149,6 +149,7 @@ export async function commitSetUpJob(
     job: job.token,
     job_attempt: job.number,
     files: result.files,
+    emptied_partitions: result.changes?.emptiedPartitions ?? 0,
     duration_ms: Math.round(ctx.clock.monotonicMs() - startedAt),
   });
   return result;

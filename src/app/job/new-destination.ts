@@ -1,5 +1,6 @@
 // What SetupJob finds at the destination, which the commit later compares with what it finds.
 import { mayGuardOverlap, showsOutput, type OverlapGuard } from '../../core/job/overlapping-runs.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import type { JobOptions, JobRecord } from '../../core/records/job-record.js';
 import { prefixOf, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
@@ -44,9 +45,10 @@ export async function appendsToFile(
 export async function wasNoFile(
   attempt: JobAttempt,
   destination: StoreUri,
-  { conflictMode, conflictScope }: JobOptions,
+  options: JobOptions,
 ): Promise<boolean> {
-  if (conflictMode === 'append' || conflictScope === 'destination') return false;
+  const { extent } = replacementOf({ options });
+  if (extent === 'nothing' || extent === 'destination') return false;
   const isAbsent = await headFile(attempt.root.store, destination).then(
     (head) => head === undefined,
     fallback(isImpasse, false),

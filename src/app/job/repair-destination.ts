@@ -1,4 +1,5 @@
 import { parseToken } from '../../core/ids.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import type { JobOptions } from '../../core/records/job-record.js';
 import type { JobRef } from '../records/job-directory.js';
 import { Predecessors } from '../repair/repair-first.js';
@@ -13,7 +14,7 @@ import type { JobContext } from './context.js';
 export async function endPredecessors(
   ctx: JobContext,
   found: readonly Predecessors[],
-  { conflictMode, conflictScope }: JobOptions,
+  options: JobOptions,
   patienceMs = Infinity,
 ): Promise<void> {
   if (found.length === 0) return;
@@ -26,8 +27,7 @@ export async function endPredecessors(
     });
   }).finally(() => cancelTimer());
   // Such a job conflicts with every other, so its commit would fail after all its tasks have run.
-  if (conflictMode !== 'append' && conflictScope === 'destination')
-    for (const each of found) each.refuseUnrepaired();
+  if (replacementOf({ options }).extent === 'destination') for (const each of found) each.refuseUnrepaired();
 }
 
 const longestTimerMs = 2 ** 31;

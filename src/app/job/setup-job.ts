@@ -3,6 +3,7 @@ import { parseSetupId } from '../../core/ids.js';
 import { checkIdempotencyKey } from '../../core/job/idempotency-key.js';
 import type { OverlapGuard } from '../../core/job/overlapping-runs.js';
 import { deletionsOf, type OwnDeletion } from '../../core/job/own-deletions.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import { readOf, type ReadAge } from '../../core/job/stale-read.js';
 import {
   forbidsOverwrites,
@@ -33,7 +34,7 @@ import { allDone, deferFailure } from '../support/map-limit.js';
 import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
 import { recoverSkippedTasks } from '../task/skipped-tasks.js';
 import { chooseRecordMode } from '../task-records/modes.js';
-import { checkConflictPaths, checkReplaceHidden, refuseWideOverwrite } from './check-conflict-options.js';
+import { checkConflictScope, checkReplaceHidden, refuseWideOverwrite } from './check-conflict-options.js';
 import type { RerunAnswer } from './commit-job.js';
 import type { JobContext } from './context.js';
 import { refuseEarlyAbort } from './early-abort.js';
@@ -85,7 +86,7 @@ export async function setupJob(
   // A client of an earlier protocol version cannot ask for the exception.
   if (input.allowWideOverwrite !== true && input.protocolVersion >= 4)
     refuseWideOverwrite(address, input.options, ctx.options.homeKey);
-  checkConflictPaths(ctx.roots, address, input.options, principal);
+  checkConflictScope(ctx.roots, address.destination, input.options, principal);
   const [token] = address.tokens;
   if (token === undefined || address.tokens.length !== 1) {
     throw new CommitterError('INVALID_FIELD', 'SetupJob requires exactly one token in job.tokens');
@@ -198,13 +199,12 @@ function removesMarkerEarly(
   destination: StoreUri,
   marker: ObjectHead,
 ): boolean {
-  const mayBeRefused = readAge !== undefined || options.singleFile === true;
+  const mayBeRefused =
+    readAge !== undefined || options.singleFile === true || options.refuseEmptiedPartitions === true;
   if (replacesBlindly !== true || mayBeRefused || marker.hidesDirectoryIfDeleted === true) return false;
-  const covers = (path: string): boolean => isWithin(parseUri(path, 'options.conflict_paths'), destination);
-  return (
-    options.conflictMode === 'replace' &&
-    (options.conflictScope === 'destination' || options.conflictPaths.some(covers))
-  );
+  const replacement = replacementOf({ options });
+  const directories = replacement.action === 'delete' ? replacement.directoriesIn(destination) : [];
+  return directories.some(({ uri }) => isWithin(uri, destination));
 }
 
 /** Such a job may never have to delete the old success marker. */
@@ -229,6 +229,7 @@ export async function previewSetup(
   checkIdempotencyKey(options.idempotencyKey);
   const uri = parseUri(destination, 'destination');
   const root = ctx.roots.resolve(uri, principal);
+  checkConflictScope(ctx.roots, uri, options, principal);
   refuseUnfitDestination(root, uri, options, await appendsToFile(root, uri, options));
   const committedBy = await checkRerun(
     ctx,

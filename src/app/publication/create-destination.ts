@@ -1,6 +1,10 @@
+import { PartitionRows } from '../../core/destination/partition-rows.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import { parentKey, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type PutOptions } from '../../ports/object-store.js';
+import { hasRealDirectories } from '../directories/real-directories.js';
 import { ifAbsent } from '../records/roots.js';
+import { eachLimit } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
 import { markerAttributes } from './output-attributes.js';
 
@@ -15,6 +19,20 @@ export async function createDestination(commit: Commit): Promise<void> {
     if ((await job.root.store.list(bucket, `${key}/`, { maxKeys: 1 })).objects.length > 0) return;
     // Once another daemon has finished the job, the table may have been dropped.
     await markDirectory(commit, job.destination, {}, () => commit.published.holds());
+  });
+}
+
+/** Marks the partitions that the job empties, if it keeps their directories. Real directories just stay. */
+export async function keepEmptiedPartitions(commit: Commit): Promise<void> {
+  const { ctx, job, plan, sets, record } = commit;
+  const replacement = record && replacementOf(record);
+  if (replacement?.keepsDirectories !== true) return;
+  const rows = new PartitionRows(job.destination, replacement.directoriesIn(job.destination));
+  for (const deletion of plan.deletions) rows.addOld(deletion);
+  for (const { file } of sets.outputs()) rows.addNew(file);
+  await eachLimit(rows.emptied, ctx.options.completeConcurrency, async (partition) => {
+    if (await hasRealDirectories(ctx, partition)) return;
+    await ifAllowed(commit, () => markDirectory(commit, partition, {}, () => commit.published.holds()));
   });
 }
 
@@ -38,7 +56,7 @@ export async function keepTableVisible(commit: Commit): Promise<void> {
 
 async function markDirectory(
   commit: Commit,
-  { bucket, key }: StoreUri,
+  directory: StoreUri,
   condition: PutOptions,
   check: () => Promise<boolean>,
 ): Promise<void> {
@@ -49,9 +67,9 @@ async function markDirectory(
     isDirectory: true,
     contentType: 'application/x-directory',
   } as const;
-  const put = { bucket, key: `${key}/` };
+  const put = { bucket: directory.bucket, key: `${directory.key}/` };
   await commit.fence.send({
-    writes: () => [{ store: commit.job.root.store, put, body: new Uint8Array(), options }],
+    writes: () => [{ store: commit.ctx.roots.storeOf(directory), put, body: new Uint8Array(), options }],
     check,
   });
 }

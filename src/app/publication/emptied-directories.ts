@@ -1,4 +1,5 @@
 import { misleadsWhenEmpty } from '../../core/destination/directories.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import type { Deletion } from '../../core/records/plan.js';
 import { formatUri, isWithin, parentKey, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
@@ -11,11 +12,13 @@ import type { Commit } from './commit.js';
 /** The directories to remove after the files: those in the plan, and real partitions that lose a file. */
 export async function emptiedDirectories({ ctx, job, plan, record }: Commit): Promise<Deletion[]> {
   const directories: Deletion[] = [];
+  const replacement = record && replacementOf(record);
   let previous: string | undefined;
   for (const deletion of plan.deletions) {
     if (deletion.key.endsWith('/')) directories.push(deletion);
     // With replaceHidden, the plan lists exactly the directories that stock Spark removes.
-    if (record?.options.replaceHidden === true) continue;
+    if (replacement?.withHidden === true && replacement.extent !== 'named') continue;
+    if (replacement?.keepsDirectories === true) continue;
     const directory = `${deletion.bucket}/${parentKey(deletion.key)}`;
     if (directory === previous) continue;
     previous = directory;

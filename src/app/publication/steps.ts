@@ -13,7 +13,7 @@ import { leniently } from '../support/refusals.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
 import { connectForCommit } from './connect-ahead.js';
-import { createDestination } from './create-destination.js';
+import { createDestination, keepEmptiedPartitions } from './create-destination.js';
 import { deleteBlockers, deleteReplaced } from './delete-replaced.js';
 import { settleDirectories } from './emptied-directories.js';
 import { makeVisible, type Failure } from './make-visible.js';
@@ -100,6 +100,8 @@ async function finish(commit: Commit, expiredChanges: readonly string[]): Promis
   const isResumed = published.isReached;
   const earlyMarker = await signMarkerEarly(commit);
   if (!(await switchManifests(commit))) return 'stopped';
+  // Before deleteReplaced, or a reader could find no directory for a partition of its catalog.
+  await keepEmptiedPartitions(commit);
   // After switchManifests, or a manifest would list deleted files.
   if (!(await deleteReplaced(commit))) return 'stopped';
   if (commit.plan.deletions.length > 0) turn.progress.window.mark();
@@ -122,6 +124,9 @@ async function finish(commit: Commit, expiredChanges: readonly string[]): Promis
   if (seen?.value.outcome === 'published') await tellReruns(commit);
   // After all other changes. Their checks fail from now on, and no daemon resumes a job that is done.
   const isDone = await writeDone(commit, seen);
+  // Only one call writes that outcome, so a retry or a repair counts nothing twice.
+  const emptied = commit.decision.changes?.emptiedPartitions ?? 0;
+  if (isDone) ctx.metrics.count('commitbridge_emptied_partitions_total', {}, emptied);
   // After writeDone, or a daemon could resume this job without its records, or during the next job's turn.
   const cleanUp = (entries: readonly string[]): void => {
     const records = processed ?? { root: job.root, keys: [], aborted: [] };

@@ -1,3 +1,4 @@
+import { replacementOf } from '../../core/job/replacement.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import type { Outcome } from '../../core/records/outcome.js';
 import { encodeSuccessMarker, maxFilenames, successMarkerName } from '../../core/records/success-marker.js';
@@ -64,8 +65,8 @@ export async function signMarkerEarly(commit: Commit): Promise<EarlyMarker | und
 }
 
 /** True if all other jobs with this destination wait for this one, so its marker needs no announcement. */
-export function excludesSiblings({ options }: JobRecord): boolean {
-  return options.conflictMode !== 'append' && options.conflictScope === 'destination';
+export function excludesSiblings(record: JobRecord): boolean {
+  return replacementOf(record).extent === 'destination';
 }
 
 /**

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import type { JobOptions } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
 import { emitWarnings } from '../../client/errors.js';
-import { setupOf } from '../../client/job-options.js';
+import { replacedDirectories, setupOf } from '../../client/job-options.js';
 import { existingData } from '../../client/job.js';
 import { Partitions } from '../../core/destination/partitions.js';
 import { formatUri } from '../../core/uri.js';
@@ -19,15 +19,17 @@ export type Change =
 export async function* plannedChanges(
   connection: Connection,
   source: Source,
-  { conflictMode, conflictScope }: JobOptions,
+  options: JobOptions,
 ): AsyncGenerator<Change> {
+  const { conflictMode, conflictScope } = setupOf(options).options;
   const partitions = new Partitions('');
   for (const { path, size } of sourceFiles(source)) {
     partitions.add(path);
     yield { action: 'upload', path, bytes: size };
   }
   const destination = formatUri(source.destination);
-  const only = conflictScope === 'partitions' ? partitions : undefined;
+  const named = { outermost: () => replacedDirectories(options).map((key) => ({ key, isShallow: false })) };
+  const only = conflictScope === 'partitions' ? partitions : conflictScope === 'named' ? named : undefined;
   for await (const path of connection.dataFiles?.(destination, only) ?? []) {
     // An append deletes nothing. The listing has shown that the bucket exists and accepts the credentials.
     if (conflictMode === 'append') return;

@@ -19,6 +19,12 @@ export const publishCommand: Command = {
       words: ['destination', 'partitions'],
       doc: 'Where the mode applies: in the whole destination (the default), or only in the partitions that get new files.',
     },
+    partition: {
+      type: 'string',
+      placeholder: 'DIRECTORY',
+      isList: true,
+      doc: 'Overwrite exactly this partition of the destination, such as day=1, even if the source has no file for it. May be repeated. The source must have no data file outside these partitions.',
+    },
     'idempotency-key': {
       type: 'string',
       placeholder: 'KEY',

@@ -38,9 +38,12 @@ export function parseRequest(parsed: ParsedCommand, { env }: CliIo): PublishRequ
   }
   const idempotencyKey = values['idempotency-key']?.toString();
   checkIdempotencyKey(idempotencyKey);
+  const partitions = parsed.lists['partition'] ?? [];
+  const isNamed = partitions.length > 0;
   const options = {
+    ...(isNamed && { replacePartitions: partitions }),
     ...(idempotencyKey !== undefined && { idempotencyKey }),
-    conflictMode: choice('mode', values['mode'] ?? 'append', modes),
+    conflictMode: choice('mode', values['mode'] ?? (isNamed ? 'overwrite' : 'append'), modes),
     conflictScope: choice('scope', values['scope'] ?? 'destination', scopes),
     successMarker: values['success-marker'] !== false,
     publishManifest: values['manifest'] === true,
@@ -57,7 +60,7 @@ export function parseRequest(parsed: ParsedCommand, { env }: CliIo): PublishRequ
   attributesOf(options);
   const daemon = daemonOf(parsed, written, env);
   const uri = parseDestination(written, env, daemon === undefined);
-  const isUnforcedOverwrite = options.conflictMode === 'replace' && values['force'] !== true;
+  const isUnforcedOverwrite = options.conflictMode === 'replace' && !isNamed && values['force'] !== true;
   if (isUnforcedOverwrite) refuseWideOverwrite(uri, env);
   const source = { ...locateSource(path), destination: uri, skipsHidden: values['skip-hidden'] === true };
   refuseFileAsDestination(source, written);

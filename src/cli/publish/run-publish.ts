@@ -121,7 +121,8 @@ function scan(source: Source, io: CliIo): { inventory: Inventory; skipped: numbe
 
 /** An empty directory usually means that the step before has failed. */
 function emptySource({ source, options, destination }: PublishRequest): CommandError {
-  const effect = options.conflictMode === 'replace' ? `would empty ${destination}` : 'would publish no data';
+  const emptied = options.replacePartitions === undefined ? destination : 'the named partitions';
+  const effect = options.conflictMode === 'replace' ? `would empty ${emptied}` : 'would publish no data';
   return new CommandError(
     exitCodes.expectation,
     `${quote(pathOf(source))} has no data files, so the job ${effect}. If you intend that, add --allow-empty.`,

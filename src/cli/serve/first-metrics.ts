@@ -37,7 +37,7 @@ const failuresOfJobCommits: readonly ErrorReasonName[] = [
   ...(['JOB_NOT_FOUND', 'DESTINATION_EXISTS', 'DUPLICATE_KEY', 'WINNER_NOT_COMMITTED'] as const),
   ...(['JOB_ABORTED', 'JOB_SUPERSEDED', 'JOB_COMMITTED', 'FOREIGN_OBJECT', 'RECORD_UNREADABLE'] as const),
   ...(['STORE_UNAVAILABLE', 'STORE_ACCESS_DENIED', 'TOO_MANY_FILES', 'TABLE_DAMAGED', 'INTERNAL'] as const),
-  ...(['KEY_IN_DOUBT', 'STALE_READ'] as const),
+  ...(['KEY_IN_DOUBT', 'STALE_READ', 'PATH_OUTSIDE_DESTINATION'] as const),
 ];
 
 /**
@@ -52,6 +52,7 @@ export function beginMetrics(
   metrics.gauge('commitbridge_rpcs_in_flight', 0);
   metrics.begin('commitbridge_handshake_failures_total');
   metrics.begin('commitbridge_commit_wait_seconds');
+  metrics.begin('commitbridge_emptied_partitions_total');
   for (const result of ['abort', 'finish', 'roll-back', 'leave', 'failed'])
     metrics.begin('commitbridge_repairs_total', { result });
   for (const result of ['ok', 'failed']) metrics.begin('commitbridge_gc_runs_total', { result });

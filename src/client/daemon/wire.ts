@@ -39,6 +39,7 @@ export function wireOptions(options: JobOptions): WireJobOptions {
   return {
     conflictMode: conflictModes[options.conflictMode],
     conflictScope: conflictScopes[options.conflictScope],
+    replacePartitions: [...(options.replacePartitions ?? [])],
     skipSuccessMarker: !options.successMarker,
     emptySuccessMarker: options.emptySuccessMarker === true,
     publishManifest: options.publishManifest === true,

@@ -10,7 +10,12 @@ export function* directoriesAbove(key: string, top = ''): Generator<string> {
  * take the table for the output of a stream that has written nothing.
  */
 export function misleadsWhenEmpty(directory: string): boolean {
-  return /=[^/]*$/.test(directory) || isStreamLog(directory);
+  return isPartitionName(directory) || isStreamLog(directory);
+}
+
+/** Whether the last segment of a key has the form `name=value`. */
+export function isPartitionName(directory: string): boolean {
+  return /=[^/]*$/.test(directory);
 }
 
 /** While this directory exists, Spark reads only the files that the log in it lists. */

@@ -6,5 +6,7 @@ export type WriteMode = 'append' | 'overwrite' | 'dynamic-overwrite' | 'error-if
 export function writeModeOf(options: Pick<JobOptions, 'conflictMode' | 'conflictScope'>): WriteMode {
   if (options.conflictMode === 'append') return 'append';
   if (options.conflictMode === 'fail') return 'error-if-exists';
-  return options.conflictScope === 'partitions' ? 'dynamic-overwrite' : 'overwrite';
+  return options.conflictScope === 'partitions' || options.conflictScope === 'named'
+    ? 'dynamic-overwrite'
+    : 'overwrite';
 }

@@ -6,6 +6,7 @@
 //   the delay of its job's outcome `done` and the difference between the clocks add up to `marginSeconds` at
 //   most.
 import type { JobState } from '../job/job-state.js';
+import { replacementOf } from '../job/replacement.js';
 import { sha256Hex } from '../records/canonical-json.js';
 import type { JobRecord } from '../records/job-record.js';
 import type { Outcome } from '../records/outcome.js';
@@ -152,8 +153,8 @@ export const blockingRules = {
  * True if the job's commit deletes or forbids existing data, so that it must not run concurrently with
  * another commit in the same directories.
  */
-export function isExclusive({ options, removals, destinationWasNew }: JobRecord): boolean {
-  return options.conflictMode !== 'append' || removals !== undefined || destinationWasNew === true;
+export function isExclusive(record: JobRecord): boolean {
+  return !replacementOf(record).onlyAdds || record.destinationWasNew === true;
 }
 
 /**

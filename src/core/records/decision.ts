@@ -60,7 +60,13 @@ const schema = z.discriminatedUnion('decision', [
     overwrites: count,
     deletions: count,
     changes: z
-      .object({ added: count, replaced: count, deleted: count, kept: count.exactOptional() })
+      .object({
+        added: count,
+        replaced: count,
+        deleted: count,
+        kept: count.exactOptional(),
+        emptiedPartitions: count.exactOptional(),
+      })
       .optional(),
     byHand: z.literal(true).optional(),
     hasNoRows: z.literal(true).optional(),

@@ -7,15 +7,21 @@ import type { WriterProtection } from '../job/writer-protection.js';
 import { decodeJson, encodeJson } from './codec.js';
 
 export const conflictModes = ['append', 'fail', 'replace'] as const;
-export const conflictScopes = ['destination', 'partitions', 'paths'] as const;
+const storedScopes = ['destination', 'partitions', 'paths'] as const;
 /** Who keeps a job's task records. If neither value is set, the client tracks its own closed files. */
 export const taskRecordKeepers = ['store', 'driver'] as const;
 
 export interface JobOptions {
   readonly conflictMode: (typeof conflictModes)[number];
-  readonly conflictScope: (typeof conflictScopes)[number];
+  readonly conflictScope: (typeof storedScopes)[number] | 'named';
   /** The directory URIs that the `paths` conflict scope applies to. */
   readonly conflictPaths: readonly string[];
+  /** The directories that the `named` conflict scope applies to, relative to the destination. */
+  readonly replacePartitions?: readonly string[] | undefined;
+  /** The partitions in those directories still exist as directories after the commit. */
+  readonly keepPartitionDirectories?: true | undefined;
+  /** The commit fails rather than empty a partition. */
+  readonly refuseEmptiedPartitions?: true | undefined;
   /** Files may be outside the destination, in any root that the caller may use. */
   readonly allowOtherLocations: boolean;
   readonly successMarker: boolean;
@@ -151,8 +157,11 @@ const schema = z.object({
   principal: z.string(),
   options: z.object({
     conflictMode: z.enum(conflictModes),
-    conflictScope: z.enum(conflictScopes),
+    conflictScope: z.enum(storedScopes),
     conflictPaths: z.array(z.string()),
+    namesPartitions: z.literal(true).optional(),
+    keepPartitionDirectories: z.literal(true).optional(),
+    refuseEmptiedPartitions: z.literal(true).optional(),
     allowOtherLocations: z.boolean(),
     successMarker: z.boolean(),
     taskRecords: z.enum(taskRecordKeepers).optional(),
@@ -190,19 +199,44 @@ const schema = z.object({
     .optional(),
 });
 
+/**
+ * Named partitions are stored as the `paths` scope. Earlier releases ignore the mark that tells the two
+ * apart, so they can still end the job, and they replace the same directories.
+ */
+function storedOptions({ destination, options: { replacePartitions = [], ...options } }: JobRecord): Json {
+  if (options.conflictScope !== 'named') return { ...options };
+  const conflictPaths = replacePartitions.map((name) => withSlash(destination) + name);
+  return { ...options, conflictScope: 'paths', conflictPaths, namesPartitions: true };
+}
+
+function withSlash(uri: string): string {
+  return uri.endsWith('/') ? uri : `${uri}/`;
+}
+
 export function encodeJobRecord({ removals, ...record }: JobRecord): Uint8Array {
   return encodeJson({
     format,
     ...(removals !== undefined && { removals: { ...removals } }),
     ...record,
-    options: { ...record.options },
+    options: storedOptions(record),
     retention: record.retention && { ...record.retention },
   });
 }
 
 export function decodeJobRecord(body: Uint8Array, where: string): JobRecord {
   const { format: _, ...record } = decodeJson(schema, body, where);
-  return { ...record, token: record.token as JobToken };
+  const { namesPartitions, ...stored } = record.options;
+  const nameOf = (path: string): string => path.slice(withSlash(record.destination).length);
+  const options: JobOptions =
+    namesPartitions === true
+      ? {
+          ...stored,
+          conflictScope: 'named',
+          conflictPaths: [],
+          replacePartitions: stored.conflictPaths.map(nameOf),
+        }
+      : stored;
+  return { ...record, options, token: record.token as JobToken };
 }
 
 /** Hashes the arguments of SetupJob. The caller's identity is not included. */

@@ -8,6 +8,10 @@ function named(setting: string, text: string): Message {
 /** The daemon's words for each setting. The names are part of the protocol (see proto/README.md). */
 export const settings = {
   conflictMode: named('conflictMode', 'options.conflict_mode (in Hadoop commitbridge.conflict-mode)'),
+  replacePartitions: named(
+    'replacePartitions',
+    'options.replace_partitions (in Spark commitbridge.replace-partitions)',
+  ),
   publishManifest: named(
     'publishManifest',
     'options.publish_manifest (in Hadoop commitbridge.publish-manifest)',
@@ -42,6 +46,10 @@ export const inHadoop = {
   fileName: remark(' (in Spark commitbridge.file-name)'),
   oneFile: remark(
     '. In Spark, call coalesce(1) or repartition(1) before the write, and do not use partitionBy',
+  ),
+  overwriteGuard: remark(' (in Spark commitbridge.spark.guard-overwrites)'),
+  overwriteModes: remark(
+    '. In Spark, set partitionOverwriteMode to dynamic, or to static if you mean to empty them',
   ),
   driverRecords: remark(' (in Hadoop commitbridge.task-records=driver)'),
   clientRecords: remark(' (in Hadoop commitbridge.task-records=client)'),

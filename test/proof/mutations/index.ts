@@ -7,6 +7,7 @@ import { endingMutations } from './endings.js';
 import { fewerConditionsMutations } from './fewer-conditions.js';
 import { lostUpdateMutations } from './lost-updates.js';
 import type { Mutation } from './mutation.js';
+import { namedPartitionMutations } from './named-partitions.js';
 import { outrankedMutations } from './outranked.js';
 import { programMutations } from './programs.js';
 import { publicationMutations } from './publication.js';
@@ -28,6 +29,7 @@ export const mutations: readonly Mutation[] = [
   ...readMutations,
   ...rerunMutations,
   ...lostUpdateMutations,
+  ...namedPartitionMutations,
   ...deadJobMutations,
   ...damageMutations,
   ...denialMutations,

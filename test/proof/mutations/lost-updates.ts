@@ -10,7 +10,7 @@ export const lostUpdateMutations: readonly Mutation[] = [
   },
   {
     name: 'lost update: a kept file is deleted',
-    edits: [edit('app/decision/conflicts.ts', '(object) === false) return;', '(object) === null) return;')],
+    edits: [edit('app/decision/conflicts.ts', '(object) === false) {', '(object) === null) {')],
     tryFirst: ['lost update, a kept file'],
   },
   {

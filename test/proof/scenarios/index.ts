@@ -13,6 +13,7 @@ import { lateAbortScenario } from './late-abort.js';
 import { lostUpdateScenarios } from './lost-updates.js';
 import { manifestScenarios } from './manifests.js';
 import { masterScenarios } from './masters.js';
+import { namedPartitionScenarios } from './named-partitions.js';
 import { oneJobScenarios } from './one-job.js';
 import { outrankedScenarios } from './outranked.js';
 import { outsideScenarios } from './outside.js';
@@ -58,6 +59,7 @@ const ordinary: readonly Scenario[] = [
   ...keyScenarios,
   ...staleReadScenarios,
   ...lostUpdateScenarios,
+  ...namedPartitionScenarios,
 ];
 
 /** Scenarios that also run as if the job's pendingsets were too large to keep in memory. */

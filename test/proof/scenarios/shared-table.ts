@@ -100,7 +100,7 @@ export function filesOf({ token, destination = 'out', files }: TableJob): Table 
 }
 
 function readTable({ world }: Stage): Table {
-  const data = [...world.raw.entries(bucket)].filter(([key]) => !/(?:^|\/)[._]/.test(key));
+  const data = [...world.raw.entries(bucket)].filter(([key]) => !/(?:^|\/)[._]|\/$/.test(key));
   return Object.fromEntries(data.map(([key, { body }]) => [key, Buffer.from(body).toString()]));
 }
 

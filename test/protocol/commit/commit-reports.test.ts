@@ -23,7 +23,7 @@ it('CommitJob counts files but not directories, and a retry at another daemon re
   const job = await overwriteOf('a', 'x', 'p=2/', 'p=2/y', 'p=2/z', '_SUCCESS');
   for (const daemon of [scene.daemon, scene.operator]) {
     const { changes, publishedPaths } = await daemon.client.commitJob({ job: job.ref, listPaths: true });
-    expect(changes).toEqual({ added: '2', replaced: '1', deleted: '3', kept: '0' });
+    expect(changes).toEqual({ added: '2', replaced: '1', deleted: '3', kept: '0', emptiedPartitions: '0' });
     expect(publishedPaths?.paths.toSorted()).toEqual(['.own', 'a', 'p=1/b']);
     await daemon.idle();
   }

@@ -221,6 +221,7 @@ describe('DescribeDeletions', () => {
     const other = await startMemoryDaemon({ memory: daemon.memory });
     await remove(job.through(other.client), { files: ['a'], directories: ['p'] });
     expect(await daemon.client.describeDeletions({ job: job.ref })).toEqual({
+      replacePartitions: [],
       conflictMode: 'CONFLICT_MODE_APPEND',
       conflictScope: 'CONFLICT_SCOPE_PARTITIONS',
       files: ['a'],

@@ -67,7 +67,13 @@ describe.each([false, true])('with keep_new_files %s', (keepNewFiles) => {
       listPaths: true,
     });
     expect(names()).toEqual(['c']);
-    expect(answer.changes).toEqual({ added: '1', replaced: '0', deleted: '2', kept: '0' });
+    expect(answer.changes).toEqual({
+      added: '1',
+      replaced: '0',
+      deleted: '2',
+      kept: '0',
+      emptiedPartitions: '0',
+    });
     expect(answer.publishedPaths?.paths).toEqual(['c']);
   });
 
@@ -130,7 +136,7 @@ describe('a file that appears after the read', () => {
     await put({ 'p=1/': '', 'p=1/a': 'old', 'p=1/late': 'new', 'p=2/': '', 'p=2/a': 'old' });
     const { job, commit, names } = await prepare({ 'p=3/c': 'new' }, { ...replace, replaceHidden: true });
     const reads = [read('', 'TREE'), read('p=1', 'TREE', 'a'), read('p=2', 'TREE', 'a')];
-    const changes = { added: '1', replaced: '0', deleted: '2', kept: '1' };
+    const changes = { added: '1', replaced: '0', deleted: '2', kept: '1', emptiedPartitions: '1' };
     expect((await commit(reads, { keepNewFiles: true })).changes).toEqual(changes);
     expect(names()).toEqual(['p=1/', 'p=1/late', 'p=3/c']);
     expect((await job.commit()).changes).toEqual(changes);

@@ -26,6 +26,23 @@ export function directoryRules(current: () => Lake): void {
     expect(lake.tree()).toEqual(['t/', 't/a=1/']);
   });
 
+  for (const replaceHidden of [false, true]) {
+    rule(
+      `emptied named partitions go, unless they are kept (replace_hidden ${replaceHidden})`,
+      async (lake) => {
+        const named = {
+          ...replace,
+          replaceHidden,
+          conflictScope: 'CONFLICT_SCOPE_NAMED_PARTITIONS',
+        } as const;
+        await lake.create('t/a=1/b=1/old', 't/a=2/b=1/old', 't/a=2/b=2/');
+        await lake.commit('t', [], { ...named, replacePartitions: ['a=1/b=1'] });
+        await lake.commit('t', [], { ...named, replacePartitions: ['a=2'], keepPartitionDirectories: true });
+        expect(lake.tree()).toEqual(['t/', 't/a=2/', 't/a=2/b=1/', 't/a=2/b=2/']);
+      },
+    );
+  }
+
   rule('a plain replace removes only empty partitions and the log of a stream', async (lake) => {
     await lake.create(
       't=1/_spark_metadata/',

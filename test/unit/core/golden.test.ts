@@ -170,6 +170,11 @@ const formats: Readonly<Record<string, Format>> = {
     encodeDecision,
     decodeDecision as never,
   ),
+  'decision-commit-emptied.json': format(
+    { ...commit, changes: { added: 1, replaced: 1, deleted: 1, emptiedPartitions: 1 } },
+    encodeDecision,
+    decodeDecision as never,
+  ),
   'decision-abort.json': format(
     { decision: 'abort', reason: 'FAILED', decidedAt: at } as const,
     encodeDecision,
@@ -234,6 +239,21 @@ const formats: Readonly<Record<string, Format>> = {
   ),
   'job-replace-hidden.json': format(
     { ...job, options: { ...job.options, replaceHidden: true, createDestination: true } } as const,
+    encodeJobRecord,
+    decodeJobRecord as never,
+  ),
+  'job-named-partitions.json': format(
+    {
+      ...job,
+      options: {
+        ...job.options,
+        conflictScope: 'named',
+        conflictPaths: [],
+        replacePartitions: ['p=1', 'p=é/q=2'],
+        keepPartitionDirectories: true,
+        refuseEmptiedPartitions: true,
+      },
+    } as const,
     encodeJobRecord,
     decodeJobRecord as never,
   ),

@@ -219,6 +219,7 @@ class TaskAttempt(OpensFiles):
             files=answer.files,
             bytes=answer.bytes,
             free_paths=tuple(self._view.free_names.among(self.files, self.token)),
+            missed=self._view.hidden.missed,
         )
         return self._receipt
 

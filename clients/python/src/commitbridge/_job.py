@@ -7,6 +7,8 @@ import os
 import uuid
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
+from itertools import chain
+from posixpath import dirname
 from types import TracebackType
 from typing import Any, Literal, NoReturn
 
@@ -27,6 +29,8 @@ from commitbridge._base.unpublished import exit_status, is_silent, report_exit, 
 from commitbridge._connection.client import JobClient
 from commitbridge._daemon import Daemon
 from commitbridge._errors import CommitbridgeError
+from commitbridge._file import OutputFile
+from commitbridge._filesystem.hidden import hidden_file_error
 from commitbridge._filesystem.opening import OpensFiles
 from commitbridge._outcome import Ending, Outcome, Published
 from commitbridge._private.daemon import lease
@@ -40,6 +44,8 @@ from commitbridge._table.commit_checks import (
     warn_of_kept_summary,
 )
 from commitbridge._table.existing import Deletions, RemovableFiles
+from commitbridge._table.listings import Listed, Listings, place_of, store_name
+from commitbridge._table.overwrite import is_data_path, map_concurrently
 from commitbridge._table.read_check import NamedReads, ReadCheck
 from commitbridge._table.reads import Reads
 from commitbridge._table.same_store import require_same_store
@@ -51,6 +57,7 @@ from commitbridge.v1.job_service_pb2 import (
     CONFLICT_MODE_FAIL,
     CONFLICT_MODE_REPLACE,
     CONFLICT_SCOPE_DESTINATION,
+    CONFLICT_SCOPE_NAMED_PARTITIONS,
     CONFLICT_SCOPE_PARTITIONS,
     JobOptions,
     SetupJobRequest,
@@ -78,6 +85,7 @@ def job(
     *,
     conflict_mode: Literal["append", "fail", "replace", "overwrite"] | None = None,
     conflict_scope: Literal["destination", "partitions"] = "destination",
+    replace_partitions: Sequence[str] | None = None,
     idempotency_key: str | None = None,
     success_marker: bool | Literal["json"] = True,
     publish_manifest: bool = False,
@@ -104,6 +112,8 @@ def job(
             The default appends too, but lets PyArrow refuse a directory that has data.
         conflict_scope: whether `conflict_mode` applies to the whole destination, or only to the
             directories that the job writes files into.
+        replace_partitions: directories such as `day=1`. The job is then an overwrite of exactly
+            these, also of those that get no file. A data file outside them fails the job.
         idempotency_key: names the work, such as `orders/2026-03-01`. Of all runs with this key and
             destination, only one is published. The others succeed with `already_committed`.
         success_marker: whether an empty `_SUCCESS` is written after the last file. With `"json"` it
@@ -122,9 +132,9 @@ def job(
         ignore_other_writers: whether to commit even if that deletes a file that was written during
             the job without Commitbridge. By default such a commit is refused.
         check_reads: whether the commit fails with `STALE_READ` if another writer has changed data
-            that the job has read through its filesystem and replaces. It does by default, except
-            with `ignore_other_writers`. `True` also refuses to replace data that the job has not
-            read. `False` also lets an overwrite look for the old files that it hides.
+            that the job replaces, and has read through its filesystem or `commitbridge.files`. It
+            does by default, except with `ignore_other_writers`. `True` also refuses to replace data
+            that the job has not read. `False` also lets an overwrite look for the files it hides.
         keep_new_files: for a compaction. Files that appear in a directory after the job has read
             it stay, although the job removes that directory, and do not fail the commit.
         content_type: the Content-Type of each file that is opened without one.
@@ -136,10 +146,15 @@ def job(
     require_ordinary_thread("begin a job")
     expects_data = conflict_mode is not None or idempotency_key is not None
     if conflict_mode is None:
-        conflict_mode = "append"
+        conflict_mode = "append" if replace_partitions is None else "replace"
     for value, known in ((conflict_mode, MODES), (conflict_scope, _SCOPES)):
         if value not in known:
             raise ValueError(f"invalid option {value!r}: use one of {', '.join(known)}")
+    if isinstance(replace_partitions, str):
+        raise TypeError(f"replace_partitions must be a list: pass [{replace_partitions!r}]")
+    scope = (
+        _SCOPES[conflict_scope] if replace_partitions is None else CONFLICT_SCOPE_NAMED_PARTITIONS
+    )
     requires_check, checks_looks = bool(check_reads), check_reads is not False
     if check_reads is None:
         check_reads = keep_new_files or not ignore_other_writers
@@ -148,7 +163,7 @@ def job(
             "keep_new_files needs to know what the job reads, which rules out check_reads=False and"
             f' any conflict_mode but "append": {CHECKED_WAY}'
         )
-    if requires_check and Deletions(MODES[conflict_mode], _SCOPES[conflict_scope]).replaces_all:
+    if requires_check and Deletions(MODES[conflict_mode], scope).replaces_all:
         raise ValueError(
             "check_reads=True is impossible in an overwrite of the whole destination, because"
             f" job.filesystem then hides the old files: {CHECKED_WAY}"
@@ -162,7 +177,8 @@ def job(
     )
     options = JobOptions(
         conflict_mode=MODES[conflict_mode],
-        conflict_scope=_SCOPES[conflict_scope],
+        conflict_scope=scope,
+        replace_partitions=replace_partitions,
         idempotency_key=idempotency_key,
         skip_success_marker=not success_marker,
         empty_success_marker=success_marker != "json",
@@ -175,6 +191,7 @@ def job(
     storage_options = as_fsspec_options(text, storage_options)
     is_local = is_plain_path(text)
     daemon = shared_daemon(text, daemon)
+    named_store = store_name(text, daemon, storage_options, store)
     release: Callable[[], object] = _nothing
     if daemon is None:
         uri, root = find_root(text, storage_options, staging, store)
@@ -198,6 +215,7 @@ def job(
             requires_check=requires_check,
             keep_new_files=keep_new_files,
             expects_data=expects_data,
+            named_store=named_store,
         )
     except BaseException:
         release()
@@ -241,6 +259,7 @@ class Job(OpensFiles):
         requires_check: bool = False,
         keep_new_files: bool = False,
         expects_data: bool = False,
+        named_store: str = "",
     ) -> None:
         """`on_exit` is called when the job has ended. It may be called more than once."""
         self.destination = destination
@@ -262,6 +281,13 @@ class Job(OpensFiles):
             self._existing.reads = Reads(self._client)
         self._keeps_new_files = keep_new_files
         self._named_reads: NamedReads | None = None
+        self._listings = Listings(destination, named_store)
+        self._listed: Listed | None = None
+        """A writer sets this if it knows of a later read than the process's listings."""
+        self._before_tasks: set[OutputFile] | None = None
+        """The job's own files that were complete when it created its first task."""
+        self._missed: str | None = None
+        """An old file that the overwrite has hidden from a task whose receipt was added."""
         # If new files are kept, the commit deletes no file of another writer.
         self._ignores_other_writers = ignore_other_writers or keep_new_files
         self._owner = Owner()
@@ -289,8 +315,8 @@ class Job(OpensFiles):
         if answer.already_committed:
             self._ending.mark_repeated(answer)
             self._existing.is_repeated_run = True
-        elif self._existing.deletions.replaces_all and not ignore_other_writers:
-            self._existing.watch.add_directory("")
+        elif not ignore_other_writers:
+            map_concurrently(self._existing.watch.add_directory, self._existing.deletions.replaced)
 
     @property
     def already_committed(self) -> bool:
@@ -321,6 +347,10 @@ class Job(OpensFiles):
         if self._owner.is_current:
             with self._lock:
                 self._before_task_output()
+                if self._missed is not None:  # This task may get what the other one has read.
+                    raise hidden_file_error(self.destination, self._missed)
+                if self._before_tasks is None:
+                    self._before_tasks = {file for file in self._own_data() if file.is_written}
                 self._existing.send_removals()
                 self._tasks.add(task.name)
                 self._expect_commit()
@@ -338,6 +368,7 @@ class Job(OpensFiles):
             if self._receipts.get(receipt.task) != receipt:
                 self._before_task_output()
                 self._receipts[receipt.task] = receipt
+                self._missed = self._missed or receipt.missed
 
     def skip(self, task: Task) -> None:
         """Allows the job to commit without a receipt of this task."""
@@ -389,7 +420,22 @@ class Job(OpensFiles):
         is_empty = published.files == 0 and not published.already_committed
         if is_empty and self._existing.deletions.replaces_all:
             _log.warning("The job wrote no file, so the overwrite left %s empty", self.destination)
+        if not published.already_committed:
+            self._end_listings(published)
         return self._finish(published)
+
+    def _end_listings(self, published: Published) -> None:
+        """The next overwrite must not take this job for another writer."""
+        deletions, start = self._existing.deletions, len(place_of(self.destination)) + 1
+        paths = (place_of(uri)[start:] for uri in published.paths or ())
+        changed = {dirname(path) for path in chain(paths, deletions.files) if is_data_path(path)}
+        if published.paths is None:
+            changed.add("")
+        self._listings.end(changed | deletions.directories | deletions.replaced)
+
+    def _own_data(self) -> set[OutputFile]:
+        files = self._own.files if self._own else {}
+        return {file for path, file in files.items() if is_data_path(path)}
 
     def _reads_with(self, receipts: Sequence[Receipt]) -> NamedReads | None:
         """Adds the names that the job has found free, unless it replaces those files anyway."""
@@ -441,6 +487,8 @@ class Job(OpensFiles):
         deletions = self._existing.deletions
         if self._tasks:
             check_receipts(self._client, self._tasks, {*self._receipts, *self._skipped, _OWN_TASK})
+        if self._missed is not None and self._own_data() - (self._before_tasks or set()):
+            raise hidden_file_error(self.destination, self._missed)
         if not self._ignores_other_writers:
             check_other_writers(self._existing.watch, self.destination)
         if (reads := self._existing.reads) is not None:
@@ -448,7 +496,12 @@ class Job(OpensFiles):
                 *(self._client, reads, deletions, self.destination),
                 is_required=self._requires_check,
                 keeps_new_files=self._keeps_new_files,
-            ).named_reads(self._own.files if self._own else (), has_tasks=bool(self._receipts))
+            ).named_reads(
+                self._own.files if self._own else (),
+                (self._listed or self._listings.listed()) if deletions.is_destructive else {},
+                is_scan=self._listed is not None,
+                has_tasks=bool(self._receipts),
+            )
         if self._own is not None:
             paths = () if self._own.has_ended else self._own.files
             if SUMMARY not in paths and any(path.endswith(".parquet") for path in paths):

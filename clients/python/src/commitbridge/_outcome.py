@@ -20,7 +20,7 @@ Outcome = Literal["published", "not published", "unknown"]
 
 _REFUSALS = (
     *("DESTINATION_EXISTS", "DUPLICATE_KEY", "JOB_ABORTED"),
-    *("KEY_IN_DOUBT", "STALE_READ", "WINNER_NOT_COMMITTED"),
+    *("KEY_IN_DOUBT", "PATH_OUTSIDE_DESTINATION", "STALE_READ", "WINNER_NOT_COMMITTED"),
 )
 """After these errors of CommitJob, the protocol guarantees that no file is visible."""
 _log = logging.getLogger("commitbridge")
@@ -160,6 +160,13 @@ class Ending:
                 raise type(error)(
                     f"{error}. If that file is not new, check_reads=True has refused it because the"
                     " job replaces it without a read: read it through job.filesystem",
+                    error.reason,
+                ) from None
+            if error.reason == "STALE_READ" and reads is not None and reads.has_listing:
+                raise type(error)(
+                    f"{error}. The read was a scan of Polars, or this process's last call of"
+                    " commitbridge.files for that directory. If the job does not depend on it, pass"
+                    " check_reads=False",
                     error.reason,
                 ) from None
             raise

@@ -19,9 +19,12 @@ class Receipt:
     bytes: int
     free_paths: tuple[str, ...] = ()
     """The files whose names the attempt has found free. The job's commit checks them again."""
+    missed: str | None = None
+    """An old file that the overwrite has hidden from the attempt, after its last write."""
 
     def to_text(self) -> str:
-        return json.dumps({name: value for name, value in asdict(self).items() if value != ()})
+        fields = asdict(self).items()
+        return json.dumps({name: value for name, value in fields if value not in ((), None)})
 
     @staticmethod
     def from_text(text: str) -> Receipt:

@@ -13,7 +13,7 @@ from pandas.api.types import is_integer_dtype
 
 from commitbridge._arguments.paths import StrPath
 from commitbridge._dask_engine import JobEngine, Written
-from commitbridge._files import files
+from commitbridge._files import list_sizes
 from commitbridge._job import job
 from commitbridge._outcome import Published
 from commitbridge._secrets import hiding_secrets
@@ -99,7 +99,7 @@ def to_parquet(
         running._existing.records_reads = False
         deletions = running._existing.deletions
         is_append = not deletions.is_destructive
-        is_kept = is_append or (deletions.replaces_partitions and bool(columns))
+        is_kept = is_append or (not deletions.replaces_all and bool(columns))
         table = ExistingTable(running._existing, running.destination, is_kept=is_kept)
         writes_summary = _writes_summary(table, write_metadata_file, is_append)
         _refuse_dataset_options(dask_options)
@@ -177,11 +177,11 @@ def _check_summary(summary: Any, destination: StrPath, job_options: Mapping[str,
         key: job_options.get(key) for key in ("daemon", "storage_options", "staging", "store")
     }
     try:
-        stored = sum(name.endswith(".parquet") for name in files(destination, **access))
+        _, sizes, _ = list_sizes(destination, **access)
     except OSError as error:  # The job is published, so it must not fail.
         _log.warning("Could not check that %s/%s is complete: %s", destination, SUMMARY, error)
         return
-    listed = len(_paths_in(summary))
+    listed, stored = len(_paths_in(summary)), sum(name.endswith(".parquet") for name in sizes)
     if listed < stored:
         _log.warning(
             "%s/%s lists only %d of %d files, and Dask does not read the others. To include them,"

@@ -14,11 +14,13 @@ from urllib.parse import quote
 import polars as pl
 
 from commitbridge._arguments.paths import StrPath
+from commitbridge._arguments.polars_options import as_fsspec_options
 from commitbridge._file import OutputFile
 from commitbridge._job import Job, job
 from commitbridge._outcome import Published
 from commitbridge._secrets import hiding_secrets
-from commitbridge._writers.options import refuse_read_options, split_options
+from commitbridge._writers.options import is_overwrite, refuse_read_options, split_options
+from commitbridge._writers.polars_scans import listed_by
 
 if TYPE_CHECKING:
     from typing_extensions import Buffer
@@ -53,7 +55,8 @@ def sink_parquet(
     `idempotency_key` was published, nothing is computed.
 
     Args:
-        frame: the rows to write. They may come from the table that the call overwrites.
+        frame: the rows to write. If it scans the table that the call overwrites, the call fails
+            with `STALE_READ` rather than delete rows that the scan has missed.
         destination: a directory, such as `s3://lake/events`.
         partition_by: the `key` of `polars.PartitionBy`. Its values become directories.
         include_key: as in `polars.PartitionBy`.
@@ -75,6 +78,10 @@ def sink_parquet(
     with job(destination, metadata=object_metadata, **job_options) as running:
         if running.already_committed:
             return running.commit()
+        frame = frame.lazy()
+        if is_overwrite(job_options) and running._existing.reads is not None:
+            access = as_fsspec_options(running.destination, job_options.get("storage_options"))
+            running._listed = listed_by(frame, running, access)
         files = _Files(running)
         target: Any
         if partition_by is None and not is_split:
@@ -91,7 +98,7 @@ def sink_parquet(
                 ),
             )
         try:
-            frame.lazy().sink_parquet(target, metadata=metadata, **polars_options)
+            frame.sink_parquet(target, metadata=metadata, **polars_options)
         finally:
             _handle_pending_signals()
         files.close_all()

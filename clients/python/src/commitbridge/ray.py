@@ -16,7 +16,7 @@ from commitbridge._receipt import Receipt
 from commitbridge._secrets import hiding_secrets
 from commitbridge._table.commit_checks import warn_of_kept_summary
 from commitbridge._task import Task
-from commitbridge._writers.options import refuse_read_options, split_options
+from commitbridge._writers.options import is_overwrite, refuse_read_options, split_options
 from commitbridge._writers.parquet import DATASET_OPTIONS, set_mode, write_table
 
 if TYPE_CHECKING:
@@ -115,7 +115,8 @@ class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
 
         options = dict(self._file_options)
         sink_options = {name: options.pop(name) for name in _SINK_OPTIONS & options.keys()}
-        is_append = self._job_options.get("conflict_mode", "append") == "append"
+        mode = self._job_options.get("conflict_mode", "append")
+        is_append = mode == "append" and not is_overwrite(self._job_options)
         with task.attempt() as attempt:
             RaySink(
                 ".",

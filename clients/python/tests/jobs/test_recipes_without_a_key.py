@@ -39,6 +39,15 @@ def test_a_rerun_of_the_merge_changes_no_row(caplog: pytest.LogCaptureFixture) -
     assert caplog.messages == []
 
 
+def test_the_merge_keeps_a_column_that_only_newer_files_have() -> None:
+    os.mkdir("users")
+    pd.DataFrame({"id": [1], "name": ["Ada"]}).to_parquet("users/a.parquet")
+    pd.DataFrame({"id": [2], "name": ["Alan"], "card": [2**60 + 1]}).to_parquet("users/b.parquet")
+    run(MERGE, changes=pd.DataFrame({"id": [3], "name": ["Grace"]}))
+    rows = duckdb.sql("FROM 'users/*.parquet' ORDER BY id").fetchall()
+    assert rows == [(1, "Ada", None), (2, "Alan", 2**60 + 1), (3, "Grace", None)]
+
+
 def test_a_rerun_of_the_inbox_loads_each_file_once(
     monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -20,7 +20,7 @@ from faults import pass_on
 from tables import PARTITIONS
 
 import commitbridge
-from commitbridge import CommitbridgeError, Job, Task
+from commitbridge import CommitbridgeError, Job, Receipt, Task
 
 OVERWRITE: dict[str, Any] = {"conflict_mode": "overwrite"}
 READERS: dict[str, Callable[[str, Any], object]] = {
@@ -112,6 +112,35 @@ def test_any_change_of_the_output_counts_as_a_write(table: Path, change: Any) ->
             file.write(b"rows")
         job.filesystem.ls("t")
         change(job, file)
+
+
+def read_in_a_task(job: Job) -> Receipt:
+    with job.task(0).attempt() as attempt:
+        write(attempt, "t/today.parquet", 2)
+        READERS["pandas"]("t", attempt.filesystem)
+    return Receipt.from_text(attempt.receipt.to_text())
+
+
+@pytest.mark.parametrize("options", [OVERWRITE, PARTITIONS])
+@pytest.mark.parametrize("merge", ["before add", "after add", "in a task"])
+def test_a_merge_of_what_a_task_has_read_fails(table: Path, merge: str, options: Any) -> None:
+    with refused_job(table, options) as job:
+        receipt = read_in_a_task(job)
+        if merge == "before add":
+            write(job, "t/merged.parquet", 2)
+        job.add(receipt)
+        if merge == "after add":
+            write(job, "t/merged.parquet", 2)
+        if merge == "in a task":
+            in_a_task(job)
+
+
+def test_a_task_may_count_its_output(table: Path) -> None:
+    with commitbridge.job(table, **OVERWRITE) as job:
+        write(job, "t/first.parquet", 2)
+        job.add(read_in_a_task(job))
+        job.filesystem.pipe("_counts", b"1")
+    assert files_in(table).keys() == {"t/first.parquet", "t/today.parquet", "_counts"}
 
 
 @pytest.mark.parametrize(

@@ -84,10 +84,10 @@ def test_a_program_that_removes_what_it_lists_does_not_get_the_other_partitions(
 
 
 def open_each(table: Table, other: dict[str, bytes]) -> Step:
-    """Another job commits after the first read."""
+    """The names come from another program. Another job commits after the first read."""
 
     def read(job: Job) -> None:
-        first, *rest = commitbridge.files(table.uri)
+        first, *rest = sorted(path for path in table.files if path[0] != "_" and table.files[path])
         job.filesystem.cat_file(first)
         if other:
             table.commit(other)

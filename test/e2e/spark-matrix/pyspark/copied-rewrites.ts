@@ -58,7 +58,7 @@ export function copiedRewrites(notebook: Notebook, table: () => string): void {
       remove(t); path(t).getFileSystem(spark._jsc.hadoopConfiguration()).mkdirs(path(t))
       spark.table(t).write.partitionBy("p").saveAsTable("stage_" + t)`);
     await notebook.append(table(), { 'p=7/late.csv': [99] });
-    await expect(notebook.run('static(spark.table("stage_" + t), t)')).rejects.toThrow('has appeared');
+    await expect(notebook.run('static(spark.table("stage_" + t), t)')).rejects.toThrow('p=7/late.csv');
   });
 
   it("another job's rewrite of the same size fails the overwrite from a copy", async () => {

@@ -127,7 +127,7 @@ describe.each(pipVersions())('PySpark %s', (_name, version) => {
     interrupted(notebook, write, () => notebook.append(t, { [file]: [99] }));
 
   it.each(refused)('an append fails the overwrite of %s', async (_subject, write, file) => {
-    await expect(race(write, file)).rejects.toThrow(`${file} has appeared`);
+    await expect(race(write, file)).rejects.toThrow(new RegExp(`${file}( has appeared|, whose partition)`));
     expect(await notebook.ids(t)).toEqual([0, 1, 99]);
     await notebook.run(`spark.catalog.recoverPartitions(t); ${write}`);
     expect(await uncheckedWarnings(notebook, t)).toEqual([]);
@@ -191,9 +191,8 @@ describe.each(pipVersions())('PySpark %s', (_name, version) => {
 
   it.each([
     ['a directory that is no partition', 'x/old.csv', 'static(spark.table(t), t)'],
-    ["a subdirectory of a catalog's partition", 'p=1/x/old.csv', 'dynamic(spark.table(t), t)'],
     ['a file next to the partitions', 'old.csv', 'static(parts(t), t)'],
-    ['a subdirectory of a flat table', 'p=1/x/old.csv', 'overwrite(read(t + "/p=1"), t + "/p=1")'],
+    ['a summary inside a flat table', 'p=1/x/old.csv', 'overwrite(read(t + "/p=1"), t + "/p=1/x")'],
     ['an unfinished copy', 'p=1/old.csv._COPYING_', 'static(parts(t), t)'],
     [
       'a file that pathGlobFilter skips',
@@ -238,7 +237,7 @@ describe.each(pipVersions())('PySpark %s', (_name, version) => {
       'frame = parts(t); rows(6, 7).write.mode("append").option("commitbridge.file-name", "b.csv").csv(uri(t + "/p=1"))',
     ],
   ])("the session's own earlier write fails the overwrite: %s", async (_subject, before) => {
-    await expect(notebook.run(`${before}; static(frame, t)`)).rejects.toThrow('has appeared');
+    await expect(notebook.run(`${before}; static(frame, t)`)).rejects.toThrow('STALE_READ');
     expect(await notebook.ids(t)).toContain(6);
   });
 

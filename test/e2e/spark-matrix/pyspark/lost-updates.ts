@@ -132,7 +132,7 @@ export function lostUpdates(notebook: Notebook): void {
     await notebook.append(t, { 'p=7/old.csv': [99] });
     await nextSecond();
     const merge = 'dynamic(spark.table(t).where("p = 7").union(spark.sql("select 7L, 7")), t)';
-    await expect(notebook.run(merge)).rejects.toThrow(/old\.csv.*STALE_READ.*RECOVER PARTITIONS/);
+    await expect(notebook.run(merge)).rejects.toThrow(/STALE_READ.*old\.csv.*ADD PARTITION/);
     await notebook.run(`spark.sql(f"alter table {t} recover partitions"); ${merge}`);
     expect(await notebook.ids(t)).toEqual([0, 1, 7, 99]);
   });

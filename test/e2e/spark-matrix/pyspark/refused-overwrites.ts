@@ -26,8 +26,8 @@ export function refusedOverwrites(notebook: Notebook, table: () => string): void
     const write = 'static(spark.table(t), t)';
     await expect(
       interrupted(notebook, write, () => notebook.append(table(), { 'p=7/late.csv': [99] })),
-    ).rejects.toThrow('RECOVER PARTITIONS');
-    await notebook.run(`spark.sql(f"alter table {t} recover partitions"); ${write}`);
+    ).rejects.toThrow('ADD PARTITION');
+    await notebook.run(`spark.sql(f"alter table {t} add partition (p = 7)"); ${write}`);
     expect(await notebook.ids(table())).toEqual([0, 1, 99]);
   });
 
@@ -37,7 +37,7 @@ export function refusedOverwrites(notebook: Notebook, table: () => string): void
       await notebook.append(table(), { 'p=7/old.csv': [99] });
       await nextSecond();
       for (let tries = 0; tries < 2; tries++)
-        await expect(notebook.run(`static(${frame}, t)`)).rejects.toThrow('RECOVER PARTITIONS');
+        await expect(notebook.run(`static(${frame}, t)`)).rejects.toThrow('ADD PARTITION');
       expect(await notebook.ids(table())).toEqual([0, 1, 99]);
     },
   );

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping
 
 _OF_JOB = {
     "conflictMode": "conflict_mode",
+    "replacePartitions": "replace_partitions",
     "publishManifest": "publish_manifest",
     "skipSuccessMarker": "success_marker=False",
     "tokenFile": "COMMITBRIDGE_AUTH_TOKEN_FILE",

@@ -22,6 +22,15 @@ IsMissed = Callable[[str], bool]
 """Whether the old file with this path would have changed what the program has seen."""
 
 
+def hidden_file_error(destination: str, missed: str) -> CommitbridgeError:
+    return CommitbridgeError(
+        f"the overwrite of {destination} hides its existing files, such as {missed}, from a"
+        " listing, test or read of the program, so its commit could lose their rows. To work with"
+        " the old files, leave out conflict_mode and remove them with job.filesystem.rm. Otherwise"
+        " drop that listing, test or read, or pass check_reads=False"
+    )
+
+
 class HiddenFiles:
     def __init__(self, existing: ExistingFiles, table_listing: RecentListing) -> None:
         self._existing = existing
@@ -43,15 +52,9 @@ class HiddenFiles:
 
     def refusal(self, missed: str) -> CommitbridgeError:
         """Returns the error for the program. The commit fails even if the program catches it."""
-        problem = (
-            f"the overwrite of {self._existing.destination} hides its existing files, such as"
-            f" {missed}, from a listing, test or read of the program, so its commit could lose"
-            " their rows. To work with the old files, leave out conflict_mode and remove them with"
-            " job.filesystem.rm. Otherwise drop that listing, test or read, or pass"
-            " check_reads=False"
-        )
-        self._failure = self._failure or problem
-        return CommitbridgeError(problem)
+        error = hidden_file_error(self._existing.destination, missed)
+        self._failure = self._failure or str(error)
+        return error
 
     def before_write(self) -> None:
         if self.missed is not None:

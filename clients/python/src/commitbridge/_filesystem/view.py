@@ -49,7 +49,7 @@ class View:
         """Directories that hold other partitions. The daemon replaces only their own files."""
         self._dropped_directories: set[str] = set()
         self._emptied: set[str] = set()
-        """The directories that PyArrow has emptied in an overwrite of the whole destination."""
+        """The directories that PyArrow has emptied among those that the job replaces."""
         self._seen_output: set[OutputFile] | None = None
         """The attempt's files when the program saw some of them, and missed an old file."""
         self._lock = new_lock()
@@ -144,11 +144,13 @@ class View:
 
     def _hides_files_in(self, directory: str) -> bool:
         inside = f"{directory}/*".removeprefix("/")
-        return self._lists_no_existing_file or self._hides(inside) or self._hides(directory)
+        if self._lists_no_existing_file or self._hides(inside) or self._hides(directory):
+            return True
+        return any(directory in parents(each) for each in self._existing.deletions.replaced)
 
     def _hides(self, path: str) -> bool:
-        if self._existing.deletions.replaces_all:
-            return is_overwritten(path)
+        if self._existing.deletions.replaced:
+            return self._existing.deletions.replaces(path)
         return not self._is_kept(Entry(path, False))
 
     def add_pattern(self, pattern: re.Pattern[str]) -> None:
@@ -264,7 +266,7 @@ class View:
 
     def empty_directory(self, path: str, *, in_background: bool = False) -> bool:
         """Deletes whatever the directory holds at the commit. Returns false if it cannot."""
-        if self._existing.deletions.replaces_all:
+        if self._existing.deletions.replaced:
             self._emptied.add(path)
         is_begun = in_background and not self.own_file(path) and self._existing.begin_removal(path)
         if not is_begun and not self._remove_existing_directory(path):

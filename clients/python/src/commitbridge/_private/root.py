@@ -84,15 +84,19 @@ def find_root(
 
 def list_without_daemon(
     text: str, storage_options: Options, staging: StrPath | None, store: Options | None
-) -> list[str]:
-    """Starts no private daemon, because a daemon writes to its store when it probes it."""
+) -> tuple[str, dict[str, int]]:
+    """Returns the directory as readers spell it, and the size of each file by its relative path.
+
+    It starts no private daemon, because a daemon writes to its store when it probes it.
+    """
     chosen = None if staging is None else os.path.expanduser(staging)
     settings = store_settings(text, storage_options, store)
     question, variables = _question(text, chosen, settings, list=True)
     # A long list would keep the daemon of running jobs busy, and would enlarge its heap.
     answer = _ask_attached(question, variables)
     _log_warnings(answer)
-    return [file["uri"] for file in answer["files"]]
+    base: str = answer["directory"].removesuffix("/")
+    return base, {file["uri"][len(base) + 1 :]: file["size"] for file in answer["files"]}
 
 
 def refuse_private_settings(shared: Daemon, staging: StrPath | None, store: Options | None) -> None:

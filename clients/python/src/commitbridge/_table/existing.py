@@ -33,13 +33,15 @@ from commitbridge.v1.job_service_pb2 import (
 class Deletions:
     """What a job deletes. Paths are relative to its destination."""
 
-    def __init__(self, mode: ConflictMode, scope: ConflictScope) -> None:
+    def __init__(self, mode: ConflictMode, scope: ConflictScope, named: Iterable[str] = ()) -> None:
         self.mode = mode
         self.is_append = mode not in (CONFLICT_MODE_REPLACE, CONFLICT_MODE_FAIL)
         self.replaces_all = mode == CONFLICT_MODE_REPLACE and scope == CONFLICT_SCOPE_DESTINATION
         self.replaces_partitions = (
             mode == CONFLICT_MODE_REPLACE and scope == CONFLICT_SCOPE_PARTITIONS
         )
+        self.replaced = frozenset([""] if self.replaces_all else named)
+        """The directories that the job replaces whatever it writes."""
         self.files: set[str] = set()
         self.directories: set[str] = set()
 
@@ -52,7 +54,13 @@ class Deletions:
         return {path.rpartition("/")[0] for path in written} if self.replaces_partitions else set()
 
     def __contains__(self, path: str) -> bool:
-        return (self.replaces_all and is_overwritten(path)) or self.is_removed(path)
+        return self.replaces(path) or self.is_removed(path)
+
+    def replaces(self, path: str) -> bool:
+        """Whether the job deletes the path whatever it writes or removes."""
+        if not self.replaced:
+            return False
+        return is_overwritten(path) and not self.replaced.isdisjoint((path, *parents(path)))
 
     def is_removed(self, path: str) -> bool:
         """Whether the program itself has removed the path."""
@@ -95,7 +103,9 @@ class ExistingFiles:
 
     def _describe_deletions(self) -> Deletions:
         answer = self._client.describe_deletions()
-        deletions = Deletions(answer.conflict_mode, answer.conflict_scope)
+        deletions = Deletions(
+            answer.conflict_mode, answer.conflict_scope, answer.replace_partitions
+        )
         deletions.files.update(answer.files)
         deletions.directories.update(answer.directories)
         return deletions
@@ -222,7 +232,9 @@ class RemovableFiles(ExistingFiles):
         options: JobOptions,
     ) -> None:
         super().__init__(client, destination, storage_options)
-        self._deletions = Deletions(options.conflict_mode, options.conflict_scope)
+        self._deletions = Deletions(
+            options.conflict_mode, options.conflict_scope, options.replace_partitions
+        )
         self.watch = OverwriteWatch(client)
         self._has_unsent = False
         self._listings: dict[str, Work[Snapshot]] = {}

@@ -11,8 +11,9 @@ from commitbridge._arguments.paths import parents
 from commitbridge._connection.client import JobClient
 from commitbridge._errors import CommitbridgeError
 from commitbridge._table.existing import Deletions
+from commitbridge._table.listings import Listed
 from commitbridge._table.overwrite import has_rows, is_data_path, map_concurrently
-from commitbridge._table.reads import DirectoryRead, Reads
+from commitbridge._table.reads import DirectoryRead, Reads, Version
 from commitbridge._table.unchecked import report_unchecked
 from commitbridge.v1.job_service_pb2 import (
     READ_EXTENT_DIRECTORY,
@@ -35,6 +36,8 @@ class NamedReads(NamedTuple):
     covers_all: bool = False
     """If so, old files in directories that the job has not read also look new to the daemon."""
     free_paths: Sequence[str] = ()
+    has_listing: bool = False
+    """Whether some of the reads were not made through the job."""
 
 
 class ReadCheck:
@@ -59,13 +62,17 @@ class ReadCheck:
         self._is_required = is_required
         self._keeps_new_files = keeps_new_files
 
-    def named_reads(self, written: Collection[str], *, has_tasks: bool) -> NamedReads | None:
+    def named_reads(
+        self, written: Collection[str], listed: Listed, *, is_scan: bool, has_tasks: bool
+    ) -> NamedReads | None:
         """Returns None if the commit replaces no read file, unless the check is required.
 
         A commit with reads waits for other commits to its directories, which an append should not.
 
         Args:
             written: the paths of the job's own files.
+            listed: what the program has listed without the job.
+            is_scan: whether that is a writer's scan, which has read the files during the job.
             has_tasks: whether tasks have written more files. Their paths are unknown here.
         """
         self._refuse_vanished_files()
@@ -73,15 +80,20 @@ class ReadCheck:
             self._require_complete_reads()
             self._require_opened_files()
         partitions = self._deletions.partitions_of([*written, *(self._opened if has_tasks else ())])
-        replaced = self._deletions.directories | partitions
+        replaced = self._deletions.directories | self._deletions.replaced | partitions
         thinned = {*map(dirname, self._deletions.files)}
-        by_name = {*self._reads.read_by_name}
+        # Tasks may replace any partition.
+        may_replace = {""} if has_tasks and self._deletions.replaces_partitions else replaced
+        losing_rows = {*map(dirname, filter(is_data_path, self._deletions.files))}
+        covered = self._add_listing(listed, may_replace | losing_rows, is_scan=is_scan)
+        by_name = {each for each in self._reads.read_by_name if not _is_within(each, covered)}
         rewritten = {each for each in by_name if each in thinned or _is_within(each, replaced)}
         for directory in by_name - rewritten:
             self._name_only_opened_files(directory)
         files = self._named_files()
         is_replaced = (
-            any(path in files for path in (*written, *self._deletions.files))
+            bool(covered)
+            or any(path in files for path in (*written, *self._deletions.files))
             or any(map(self._is_listed, thinned | replaced))
             or any(
                 read.files and _is_within(directory, replaced)
@@ -97,7 +109,53 @@ class ReadCheck:
         if rewritten and not self._keeps_new_files:
             self._cover_reads_by_name(replaced, files)
         entries = [*_entries(self._covering_all() if self._is_required else self._read)]
-        return NamedReads(entries, self._keeps_new_files, covers_all=self._is_required)
+        return NamedReads(
+            entries, self._keeps_new_files, covers_all=self._is_required, has_listing=bool(covered)
+        )
+
+    def _add_listing(self, listed: Listed, replaced: set[str], *, is_scan: bool) -> set[str]:
+        """Returns the directories for which the listing stands in for the job's own reads."""
+        if not listed or self._is_required or self._keeps_new_files:
+            return set()
+        # The job's own listing of a directory is the later read.
+        entries = {
+            path: listed.get(path, None if listed[nearest] is None else {})
+            for path in {*listed, *replaced, *self._read}
+            if _is_within(path, replaced) and not _is_within(path, self._reads.trees)
+            if (nearest := _nearest(path, listed)) is not None
+        }
+        if not is_scan and self._may_hold_only_copy(entries):
+            return set()
+        for path, sizes in entries.items():
+            opened = self._read.get(path, DirectoryRead(READ_EXTENT_NAMED_FILES, [])).files
+            files = [file for file in opened if join(path, file[0]) in self._opened]
+            if sizes is None:
+                self._read.setdefault(path, DirectoryRead(READ_EXTENT_NAMED_FILES, []))
+                continue
+            files += [(name, Version(size, "")) for name, size in sizes.items()]
+            self._read[path] = DirectoryRead(READ_EXTENT_TREE, files)
+        return {path for path, sizes in entries.items() if sizes is not None}
+
+    def _may_hold_only_copy(self, entries: Listed) -> bool:
+        """The program may have deleted listed files itself, so a refusal could lose their rows."""
+        read = {path: sizes for path, sizes in entries.items() if sizes is not None}
+        tops = [path for path in read if read.keys().isdisjoint(parents(path))]
+        listings = map_concurrently(
+            lambda top: [*self._client.list_files(top, recursive=True)], tops
+        )
+        now = {(it.path, it.size_bytes) for files in listings for it in files if has_rows("", it)}
+        then = {
+            (join(path, name), size) for path in read for name, size in read[path].items() if size
+        }
+        if then <= now:
+            return False
+        if new := [path for path, _ in now - then if _nearest(dirname(path), entries) in read]:
+            problem = (
+                f"{min(new)} is new since commitbridge.files listed the table, but listed files are"
+                " gone, and the job may hold the only copy of their rows"
+            )
+            report_unchecked(self._destination, problem, is_required=False)
+        return True
 
     def _covering_all(self) -> dict[str, DirectoryRead]:
         """The daemon then refuses to replace any file that the job has not named."""
@@ -161,9 +219,7 @@ class ReadCheck:
 
     def _is_in_listed_table(self, directory: str) -> bool:
         """Whether the program's own listing has led it to read this directory, or to skip it."""
-        nearest = next(
-            (each for each in (directory, *parents(directory)) if each in self._read), None
-        )
+        nearest = _nearest(directory, self._read)
         if nearest is None or nearest in self._reads.read_by_name:
             return False
         return _is_within(nearest, self._reads.trees)
@@ -241,8 +297,12 @@ class ReadCheck:
                     )
 
 
+def _nearest(path: str, directories: Collection[str]) -> str | None:
+    return next((each for each in (path, *parents(path)) if each in directories), None)
+
+
 def _is_within(path: str, directories: Collection[str]) -> bool:
-    return any(each in directories for each in (path, *parents(path)))
+    return _nearest(path, directories) is not None
 
 
 def _entries(reads: Mapping[str, DirectoryRead]) -> Iterator[ReadDirectory]:

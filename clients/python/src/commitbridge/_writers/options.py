@@ -21,6 +21,11 @@ def split_options(options: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str,
     }
 
 
+def is_overwrite(options: Mapping[str, Any]) -> bool:
+    has_names = options.get("replace_partitions") is not None
+    return has_names or MODES.get(options.get("conflict_mode", "")) == CONFLICT_MODE_REPLACE
+
+
 def refuse_read_options(options: Mapping[str, Any]) -> None:
     """A writer's library reads without the job, so the job cannot know where the rows are from."""
     if options.get("keep_new_files"):
@@ -29,8 +34,7 @@ def refuse_read_options(options: Mapping[str, Any]) -> None:
             " call could double or lose rows. To append, remove that option. To compact the table,"
             f" {CHECKED_WAY}"
         )
-    deletes = MODES.get(options.get("conflict_mode", "")) == CONFLICT_MODE_REPLACE
-    if deletes and options.get("check_reads"):
+    if is_overwrite(options) and options.get("check_reads"):
         raise ValueError(
             "check_reads=True is not supported in this overwrite, because the library reads"
             f" without the job: {CHECKED_WAY}"

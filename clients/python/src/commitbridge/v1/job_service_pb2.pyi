@@ -21,6 +21,7 @@ class ConflictScope(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     CONFLICT_SCOPE_DESTINATION: _ClassVar[ConflictScope]
     CONFLICT_SCOPE_PARTITIONS: _ClassVar[ConflictScope]
     CONFLICT_SCOPE_PATHS: _ClassVar[ConflictScope]
+    CONFLICT_SCOPE_NAMED_PARTITIONS: _ClassVar[ConflictScope]
 
 class TaskRecords(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -59,6 +60,7 @@ CONFLICT_SCOPE_UNSPECIFIED: ConflictScope
 CONFLICT_SCOPE_DESTINATION: ConflictScope
 CONFLICT_SCOPE_PARTITIONS: ConflictScope
 CONFLICT_SCOPE_PATHS: ConflictScope
+CONFLICT_SCOPE_NAMED_PARTITIONS: ConflictScope
 TASK_RECORDS_UNSPECIFIED: TaskRecords
 TASK_RECORDS_CLIENT: TaskRecords
 TASK_RECORDS_DRIVER: TaskRecords
@@ -79,7 +81,7 @@ COMMIT_STEP_FINISHING: CommitStep
 COMMIT_STEP_ROLLING_BACK: CommitStep
 
 class JobOptions(_message.Message):
-    __slots__ = ("conflict_mode", "conflict_scope", "skip_success_marker", "conflict_paths", "allow_other_locations", "task_records", "publish_manifest", "replace_hidden", "create_destination", "empty_success_marker", "object_attributes", "single_file", "idempotency_key", "protection")
+    __slots__ = ("conflict_mode", "conflict_scope", "skip_success_marker", "conflict_paths", "allow_other_locations", "task_records", "publish_manifest", "replace_hidden", "create_destination", "empty_success_marker", "object_attributes", "single_file", "idempotency_key", "protection", "replace_partitions", "keep_partition_directories", "refuse_emptied_partitions")
     CONFLICT_MODE_FIELD_NUMBER: _ClassVar[int]
     CONFLICT_SCOPE_FIELD_NUMBER: _ClassVar[int]
     SKIP_SUCCESS_MARKER_FIELD_NUMBER: _ClassVar[int]
@@ -94,6 +96,9 @@ class JobOptions(_message.Message):
     SINGLE_FILE_FIELD_NUMBER: _ClassVar[int]
     IDEMPOTENCY_KEY_FIELD_NUMBER: _ClassVar[int]
     PROTECTION_FIELD_NUMBER: _ClassVar[int]
+    REPLACE_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    KEEP_PARTITION_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    REFUSE_EMPTIED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     conflict_mode: ConflictMode
     conflict_scope: ConflictScope
     skip_success_marker: bool
@@ -108,7 +113,10 @@ class JobOptions(_message.Message):
     single_file: bool
     idempotency_key: str
     protection: Protection
-    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., skip_success_marker: bool = ..., conflict_paths: _Optional[_Iterable[str]] = ..., allow_other_locations: bool = ..., task_records: _Optional[_Union[TaskRecords, str]] = ..., publish_manifest: bool = ..., replace_hidden: bool = ..., create_destination: bool = ..., empty_success_marker: bool = ..., object_attributes: _Optional[_Union[ObjectAttributes, _Mapping]] = ..., single_file: bool = ..., idempotency_key: _Optional[str] = ..., protection: _Optional[_Union[Protection, _Mapping]] = ...) -> None: ...
+    replace_partitions: _containers.RepeatedScalarFieldContainer[str]
+    keep_partition_directories: bool
+    refuse_emptied_partitions: bool
+    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., skip_success_marker: bool = ..., conflict_paths: _Optional[_Iterable[str]] = ..., allow_other_locations: bool = ..., task_records: _Optional[_Union[TaskRecords, str]] = ..., publish_manifest: bool = ..., replace_hidden: bool = ..., create_destination: bool = ..., empty_success_marker: bool = ..., object_attributes: _Optional[_Union[ObjectAttributes, _Mapping]] = ..., single_file: bool = ..., idempotency_key: _Optional[str] = ..., protection: _Optional[_Union[Protection, _Mapping]] = ..., replace_partitions: _Optional[_Iterable[str]] = ..., keep_partition_directories: bool = ..., refuse_emptied_partitions: bool = ...) -> None: ...
 
 class Protection(_message.Message):
     __slots__ = ("encryption", "kms_key_id", "kms_context", "acl", "only_bucket", "also_buckets", "except_buckets")
@@ -393,16 +401,18 @@ class CommitReport(_message.Message):
     def __init__(self, mode: _Optional[str] = ..., queue_ms: _Optional[int] = ..., window_ms: _Optional[int] = ...) -> None: ...
 
 class FileChanges(_message.Message):
-    __slots__ = ("added", "replaced", "deleted", "kept")
+    __slots__ = ("added", "replaced", "deleted", "kept", "emptied_partitions")
     ADDED_FIELD_NUMBER: _ClassVar[int]
     REPLACED_FIELD_NUMBER: _ClassVar[int]
     DELETED_FIELD_NUMBER: _ClassVar[int]
     KEPT_FIELD_NUMBER: _ClassVar[int]
+    EMPTIED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     added: int
     replaced: int
     deleted: int
     kept: int
-    def __init__(self, added: _Optional[int] = ..., replaced: _Optional[int] = ..., deleted: _Optional[int] = ..., kept: _Optional[int] = ...) -> None: ...
+    emptied_partitions: int
+    def __init__(self, added: _Optional[int] = ..., replaced: _Optional[int] = ..., deleted: _Optional[int] = ..., kept: _Optional[int] = ..., emptied_partitions: _Optional[int] = ...) -> None: ...
 
 class PublishedPaths(_message.Message):
     __slots__ = ("paths",)
@@ -683,16 +693,18 @@ class DescribeDeletionsRequest(_message.Message):
     def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ...) -> None: ...
 
 class DescribeDeletionsResponse(_message.Message):
-    __slots__ = ("conflict_mode", "conflict_scope", "files", "directories")
+    __slots__ = ("conflict_mode", "conflict_scope", "files", "directories", "replace_partitions")
     CONFLICT_MODE_FIELD_NUMBER: _ClassVar[int]
     CONFLICT_SCOPE_FIELD_NUMBER: _ClassVar[int]
     FILES_FIELD_NUMBER: _ClassVar[int]
     DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    REPLACE_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     conflict_mode: ConflictMode
     conflict_scope: ConflictScope
     files: _containers.RepeatedScalarFieldContainer[str]
     directories: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., files: _Optional[_Iterable[str]] = ..., directories: _Optional[_Iterable[str]] = ...) -> None: ...
+    replace_partitions: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., files: _Optional[_Iterable[str]] = ..., directories: _Optional[_Iterable[str]] = ..., replace_partitions: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class FindOmittedTasksRequest(_message.Message):
     __slots__ = ("job", "known_tasks")

@@ -5,6 +5,7 @@ export const ConflictScope = {
   CONFLICT_SCOPE_DESTINATION: 'CONFLICT_SCOPE_DESTINATION',
   CONFLICT_SCOPE_PARTITIONS: 'CONFLICT_SCOPE_PARTITIONS',
   CONFLICT_SCOPE_PATHS: 'CONFLICT_SCOPE_PATHS',
+  CONFLICT_SCOPE_NAMED_PARTITIONS: 'CONFLICT_SCOPE_NAMED_PARTITIONS',
 } as const;
 
 export type ConflictScope =
@@ -16,5 +17,7 @@ export type ConflictScope =
   | 2
   | 'CONFLICT_SCOPE_PATHS'
   | 3
+  | 'CONFLICT_SCOPE_NAMED_PARTITIONS'
+  | 4
 
 export type ConflictScope__Output = typeof ConflictScope[keyof typeof ConflictScope]

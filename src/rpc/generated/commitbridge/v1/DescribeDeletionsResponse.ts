@@ -8,6 +8,7 @@ export interface DescribeDeletionsResponse {
   'conflictScope'?: (_commitbridge_v1_ConflictScope);
   'files'?: (string)[];
   'directories'?: (string)[];
+  'replacePartitions'?: (string)[];
 }
 
 export interface DescribeDeletionsResponse__Output {
@@ -15,4 +16,5 @@ export interface DescribeDeletionsResponse__Output {
   'conflictScope': (_commitbridge_v1_ConflictScope__Output);
   'files': (string)[];
   'directories': (string)[];
+  'replacePartitions': (string)[];
 }

@@ -7,6 +7,7 @@ export interface FileChanges {
   'replaced'?: (number | string | Long);
   'deleted'?: (number | string | Long);
   'kept'?: (number | string | Long);
+  'emptiedPartitions'?: (number | string | Long);
 }
 
 export interface FileChanges__Output {
@@ -14,4 +15,5 @@ export interface FileChanges__Output {
   'replaced': (string);
   'deleted': (string);
   'kept': (string);
+  'emptiedPartitions': (string);
 }

@@ -21,6 +21,9 @@ export interface JobOptions {
   'singleFile'?: (boolean);
   'idempotencyKey'?: (string);
   'protection'?: (_commitbridge_v1_Protection | null);
+  'replacePartitions'?: (string)[];
+  'keepPartitionDirectories'?: (boolean);
+  'refuseEmptiedPartitions'?: (boolean);
   '_idempotencyKey'?: "idempotencyKey";
 }
 
@@ -39,5 +42,8 @@ export interface JobOptions__Output {
   'singleFile': (boolean);
   'idempotencyKey'?: (string);
   'protection': (_commitbridge_v1_Protection__Output | null);
+  'replacePartitions': (string)[];
+  'keepPartitionDirectories': (boolean);
+  'refuseEmptiedPartitions': (boolean);
   '_idempotencyKey'?: "idempotencyKey";
 }

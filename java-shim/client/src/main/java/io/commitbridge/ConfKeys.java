@@ -87,6 +87,12 @@ public final class ConfKeys {
   public static final String KEEP_NEW_FILES = "commitbridge.keep-new-files";
 
   /**
+   * An option of one dynamic overwrite in Spark: the partitions that it replaces even if they get
+   * no rows, such as {@code day=1,day=2}.
+   */
+  public static final String REPLACE_PARTITIONS = "commitbridge.replace-partitions";
+
+  /**
    * Whether names of files get a part of the job's own, so that a job which appends never replaces
    * what an older one called the same: {@code true} or {@code false}. Names that have one already,
    * those of DataFrames, stay. Default false.
@@ -339,6 +345,9 @@ public final class ConfKeys {
 
   /** Whether an overwrite fails if another job has changed the files that it read. Default true. */
   public static final String SPARK_LOST_UPDATE_CHECK = "commitbridge.spark.lost-update-check";
+
+  /** Whether an overwrite fails if it would empty a partition without saying so. Default false. */
+  public static final String SPARK_GUARD_OVERWRITES = "commitbridge.spark.guard-overwrites";
 
   /**
    * Unless this is false, Spark's queries get their files from the daemon, as whole jobs. If it is

@@ -31,7 +31,8 @@ class PackagesTest {
   /** These take the place of the asterisk. None may use another. */
   private static final List<String> FEATURES =
       Arrays.asList("spark.protocol", "spark.hive", "spark.tables", "spark.modes", "spark.buckets",
-          "spark.options", "spark.consistent", "spark.stale", "spark.rewrites", "spark.keys");
+          "spark.options", "spark.consistent", "spark.stale", "spark.rewrites", "spark.keys",
+          "spark.backfills");
   private static final int MAX_FILES = 25;
   private static final List<String> MODULES =
       Arrays.asList("client", "committer", "spark", "plugin");

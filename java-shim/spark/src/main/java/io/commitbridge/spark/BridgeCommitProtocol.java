@@ -5,6 +5,8 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.KeepNewFiles;
+import io.commitbridge.internal.settings.ReplacePartitions;
+import io.commitbridge.internal.spark.backfills.NamedPartitions;
 import io.commitbridge.internal.spark.buckets.AnyBucketFileSystem;
 import io.commitbridge.internal.spark.hive.HiveProtocol;
 import io.commitbridge.internal.spark.hive.HiveStaging;
@@ -88,7 +90,7 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
       write.listener = OwnDeletions::overwritten;
       HiveInsert hive = new HiveInsert(conf);
       if (hive.isBridged()) {
-        protocol = new HiveProtocol(jobId, new DaemonProtocol(write, hive.directory().toString(),
+        protocol = new HiveProtocol(write, new DaemonProtocol(write, hive.directory().toString(),
             hive.isOverwrite() && hive.kind() == HiveInsert.Kind.DYNAMIC));
       } else if (Destination.isBridged(path, conf)) {
         protocol = new DaemonProtocol(write, path, dynamicPartitionOverwrite);
@@ -123,6 +125,7 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
       OwnDeletions.beforeWrite(new Path(path), context.getConfiguration());
     }
     requireDaemonToKeepFiles(context.getConfiguration());
+    nameOwnPartitions(context.getConfiguration());
     deletions.passTo(protocol(context.getConfiguration()));
     if (protocol instanceof DaemonProtocol && SparkRule.SAVE_MODES.applies(context.getConfiguration(),
         "Two concurrent writes to a new directory both keep their rows, whatever their save mode")) {
@@ -147,6 +150,14 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
         && KeepNewFiles.isSet(conf)) {
       throw Undeclared.raise(KeepNewFiles.refusal(path, KeepNewFiles.NEEDS_PROTOCOL));
     }
+  }
+
+  private void nameOwnPartitions(Configuration conf) {
+    boolean isCommitted = protocol instanceof HiveProtocol
+        || protocol instanceof DaemonProtocol && !isLeftToHive();
+    ReplacePartitions.of(conf).ifPresent(names -> Undeclared.run(() ->
+        new NamedPartitions(path, conf)
+            .giveTo(write, names, isCommitted, dynamicPartitionOverwrite)));
   }
 
   private boolean isLeftToHive() {

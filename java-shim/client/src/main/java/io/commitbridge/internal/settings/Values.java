@@ -42,7 +42,7 @@ public final class Values {
   }
 
   /** Hadoop takes what it doesn't know for the default: a "yes" would turn TLS off. */
-  static boolean flag(Configuration conf, String key, boolean defaultValue) {
+  public static boolean flag(Configuration conf, String key, boolean defaultValue) {
     return oneOf(conf, key, Boolean.toString(defaultValue), "true", "false").equals("true");
   }
 

@@ -42,6 +42,10 @@ final class CommitLog {
       line.append(" window_ms=").append(report.getWindowMs());
     }
     long totalMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
-    log.info(line.append(" total_ms=").append(totalMs).toString());
+    line.append(" total_ms=").append(totalMs);
+    if (response.hasChanges()) {
+      line.append(" emptied=").append(response.getChanges().getEmptiedPartitions());
+    }
+    log.info(line.toString());
   }
 }

@@ -7,6 +7,7 @@ import io.commitbridge.internal.committer.JobBinding;
 import io.commitbridge.internal.committer.Rerun;
 import io.commitbridge.internal.daemon.NamedReads;
 import io.commitbridge.internal.settings.KeepNewFiles;
+import io.commitbridge.internal.spark.backfills.OverwriteGuard;
 import io.commitbridge.internal.spark.history.FinishedJob;
 import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.history.ReadHistory.Read;
@@ -141,8 +142,11 @@ final class SessionWrite implements Rerun {
     // Without the history of reads, only the commit shows whether the query has read a copy.
     boolean isBlind = read == null
         && (overwrite == null || SparkRule.STALE_READS.obstacle(conf) == null);
-    request.setWriteName(key.writeName()).setReplacesBlindly(
-        isBlind && hasOverwriteMode() && table == null && !statement.overwritesTable());
+    boolean isGuarded =
+        running.namedPartitions.isEmpty() && OverwriteGuard.applies(session, destination, conf);
+    request.getOptionsBuilder().setRefuseEmptiedPartitions(isGuarded);
+    request.setWriteName(key.writeName()).setReplacesBlindly(isBlind && !isGuarded
+        && hasOverwriteMode() && table == null && !statement.overwritesTable());
   }
 
   @Override
@@ -214,11 +218,12 @@ final class SessionWrite implements Rerun {
       return error;
     }
     try {
-      String advice = hasNamedReads ? overwrite.refused() : StaleReads.advice(session);
+      String message = hasNamedReads ? overwrite.refused(error.getMessage())
+          : error.getMessage() + ". " + StaleReads.advice(session);
       if (!hasNamedReads || !overwrite.keepsCache()) {
         StaleReads.refused(session, destination);
       }
-      return new CommitbridgeException("STALE_READ", error.getMessage() + ". " + advice, error);
+      return new CommitbridgeException("STALE_READ", message, error);
     } catch (Exception | AssertionError e) {
       // Spark could not refresh its caches, so the application's reads stay stale. Spark 3 reports
       // conflicting directory structures with an assertion.

@@ -1,7 +1,9 @@
 package io.commitbridge.internal.spark;
 
+import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.IdempotencyKey;
+import io.commitbridge.internal.settings.ReplacePartitions;
 import io.commitbridge.internal.settings.UnknownKeys;
 import io.commitbridge.internal.spark.internals.SparkCommand;
 import io.commitbridge.internal.spark.internals.SparkMethod;
@@ -12,6 +14,7 @@ import io.commitbridge.internal.spark.options.IgnoredOptions;
 import io.commitbridge.internal.spark.options.StatementOptions;
 import io.commitbridge.internal.spark.rewrites.OverwriteCheck;
 import io.commitbridge.internal.spark.setup.S3aProtocol;
+import io.commitbridge.internal.spark.setup.SparkSettings;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
@@ -66,6 +69,9 @@ public final class StatementRules {
         S3aProtocol.displace(session);
         if (SparkCommand.CREATE_TABLE.is(plan) || SparkCommand.SAVE_AS_TABLE.is(plan)) {
           KeyedWrites.checkTable(session, plan);
+          if (SparkRule.STATEMENT_OPTIONS.isSupported()) {
+            IgnoredOptions.refuseNamedPartitions(session, plan);
+          }
         }
         if (SparkCommand.CREATE_TABLE.is(plan) && SparkRule.STATEMENT_OPTIONS.isSupported()) {
           IgnoredOptions.checkTable(session, plan);
@@ -107,7 +113,7 @@ public final class StatementRules {
           // Only the branches of a multi-insert and the body of WITH can be commands too.
           return plan.mapChildren(child -> check(child, child instanceof Command));
         }
-        LogicalPlan write = takesOptions ? withOptions(plan, isFileWrite) : plan;
+        LogicalPlan write = takesOptions ? withOptions(session, plan, isFileWrite) : plan;
         if (isFileWrite) {
           KeyedWrites.checkFiles(session, write);
           OverwriteCheck.requireProtocol(session, write);
@@ -123,22 +129,29 @@ public final class StatementRules {
   }
 
   /** Moves the options from the query of a file source write or a Hive insert to that command. */
-  private static LogicalPlan withOptions(LogicalPlan write, boolean isFileWrite)
-      throws IOException {
+  private static LogicalPlan withOptions(
+      SparkSession session, LogicalPlan write, boolean isFileWrite) throws IOException {
     Map<String, String> options = StatementOptions.in(write);
     UnknownKeys.refuseNearMisses(options.keySet());
     if (isFileWrite) {
       IgnoredOptions.checkFiles(write);
     }
+    if (!new SparkSettings(key -> session.conf().getOption(key).getOrElse(() -> ""))
+        .isProtocolOurs()) {
+      IgnoredOptions.checkOtherProtocol(write, options);
+    }
     if (options.isEmpty()) {
       return write;
     }
+    StatementOptions.requireOwnPartitions(write);
     if (isFileWrite) {
       return StatementOptions.addTo(StatementOptions.withoutHints(write), options);
     }
     if (!SparkRule.HIVE_TABLE.isSupported()) {
-      throw IdempotencyKey.refusal("this Hive table", "this version of Spark leaves the insert to"
-          + " Hive. Use a supported version");
+      String cause = "this version of Spark leaves the insert to Hive. Use a supported version";
+      throw options.containsKey(ConfKeys.REPLACE_PARTITIONS)
+          ? ReplacePartitions.refusal("this Hive table", cause)
+          : IdempotencyKey.refusal("this Hive table", cause);
     }
     Configuration conf =
         (Configuration) SparkMethod.STAGING_CONF.call(SparkMethod.INSERT_STAGING.call(write));

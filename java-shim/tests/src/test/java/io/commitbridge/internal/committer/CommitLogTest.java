@@ -19,10 +19,11 @@ class CommitLogTest {
 
   @Test
   void hasEverythingThatTheDaemonReports() throws Exception {
-    response.setChanges(FileChanges.newBuilder().setAdded(2).setReplaced(1).setDeleted(4))
+    response.setChanges(FileChanges.newBuilder().setAdded(2).setReplaced(1).setDeleted(4)
+            .setEmptiedPartitions(5))
         .setReport(CommitReport.newBuilder().setMode("overwrite").setQueueMs(0).setWindowMs(70));
     assertEquals(START + " added=2 replaced=1 deleted=4 token=j mode=overwrite queue_ms=0"
-        + " window_ms=70 total_ms=N", line());
+        + " window_ms=70 total_ms=N emptied=5", line());
   }
 
   @Test
@@ -41,6 +42,6 @@ class CommitLogTest {
     CommitLog log = new CommitLog("s3a://b/t", new ReadCheck("s3a://b/t"));
     String text = String.join("\n", LoggedLines.of(
         () -> log.committed(LoggerFactory.getLogger(CommitLogTest.class), "j", response.build())));
-    return text.replaceFirst("^.* - ", "").replaceFirst("total_ms=\\d+$", "total_ms=N");
+    return text.replaceFirst("^.* - ", "").replaceFirst("total_ms=\\d+", "total_ms=N");
   }
 }

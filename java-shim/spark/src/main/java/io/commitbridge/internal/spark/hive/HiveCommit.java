@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -167,14 +168,21 @@ public final class HiveCommit {
     }
   }
 
-  /** Records the published partitions, which Hive cannot find in its empty staging directory. */
-  public synchronized void finish() throws IOException {
+  /**
+   * Records the published partitions, which Hive cannot find in its empty staging directory.
+   *
+   * @param named the partitions that were replaced even if they got no rows
+   */
+  public synchronized void finish(Collection<String> named) throws IOException {
     if (table.isNew()) {
       // saveAsTable has added them before the commit.
       return;
     }
     table.add(added);
-    table.update(existing);
+    // Hive could otherwise answer a query of an emptied partition from its old statistics.
+    Set<String> changed = new TreeSet<>(existing);
+    changed.addAll(named);
+    table.update(changed);
     if (leftToHive.isEmpty()) {
       return;
     }

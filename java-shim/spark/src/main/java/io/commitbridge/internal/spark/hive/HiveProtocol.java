@@ -8,6 +8,7 @@ import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.PortableProtocol;
 import io.commitbridge.internal.spark.statement.HiveInsert;
 import io.commitbridge.internal.spark.statement.HiveInsert.Kind;
+import io.commitbridge.internal.spark.statement.RunningWrite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ public final class HiveProtocol extends PortableProtocol {
 
   private final String jobId;
   private final PortableProtocol job;
+  private final transient RunningWrite write;
   /** The dynamic partitions that this task attempt wrote, with their directories. */
   private transient Map<String, Path> written;
   private transient HiveCommit commit;
@@ -41,8 +43,9 @@ public final class HiveProtocol extends PortableProtocol {
   private transient PartitionLookup lookup;
 
   /** Wraps the protocol of a job whose destination is {@link HiveInsert#directory}. */
-  public HiveProtocol(String jobId, PortableProtocol job) {
-    this.jobId = jobId;
+  public HiveProtocol(RunningWrite write, PortableProtocol job) {
+    jobId = write.id;
+    this.write = write;
     this.job = job;
   }
 
@@ -88,7 +91,7 @@ public final class HiveProtocol extends PortableProtocol {
     Undeclared.run(() -> {
       if (commit.prepare(partitions)) {
         job.commitJob(context, ByName.seq(attempts).iterator());
-        commit.finish();
+        commit.finish(write.namedInCatalog);
       } else {
         job.abortJob(context);
       }

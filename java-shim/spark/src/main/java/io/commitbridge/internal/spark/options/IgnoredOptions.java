@@ -3,6 +3,8 @@ package io.commitbridge.internal.spark.options;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.settings.IdempotencyKey;
+import io.commitbridge.internal.settings.KeepNewFiles;
+import io.commitbridge.internal.settings.ReplacePartitions;
 import io.commitbridge.internal.settings.UnknownKeys;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
@@ -28,6 +30,7 @@ import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.Option;
 import scala.Tuple2;
 
 /** Reports the {@code commitbridge.*} options of a statement that cannot apply them. */
@@ -46,6 +49,41 @@ public final class IgnoredOptions {
   private static final Logger LOG = LoggerFactory.getLogger(IgnoredOptions.class);
 
   private IgnoredOptions() {}
+
+  /** Checks CreateTable or SaveAsV1TableCommand, before either drops the old table. */
+  public static void refuseNamedPartitions(SparkSession session, LogicalPlan command)
+      throws CommitbridgeException {
+    CatalogTable table = (CatalogTable) SparkMethod.TABLE_DESCRIPTION.call(command);
+    // The last field of both commands is their query.
+    Object last = command.productElement(command.productArity() - 1);
+    Object query = last instanceof Option ? ((Option<?>) last).getOrElse(() -> null) : last;
+    if (query instanceof LogicalPlan && (namesPartitions(oursIn(table.storage().properties()))
+        || namesPartitions(StatementOptions.in((LogicalPlan) query))
+        || session.conf().getOption(ConfKeys.REPLACE_PARTITIONS).isDefined())) {
+      throw ReplacePartitions.refusal(table.identifier(), "saveAsTable and CREATE TABLE cannot"
+          + " replace a part of a table. Use INSERT OVERWRITE or insertInto, with the hint "
+          + ReplacePartitions.HINT);
+    }
+  }
+
+  /**
+   * Checks a file source write or a Hive insert that another commit protocol would get.
+   *
+   * @param options those of the statement
+   */
+  public static void checkOtherProtocol(LogicalPlan write, Map<String, String> options)
+      throws CommitbridgeException {
+    boolean isByPath = write instanceof InsertIntoHadoopFsRelationCommand
+        && ((InsertIntoHadoopFsRelationCommand) write).catalogTable().isEmpty();
+    if (namesPartitions(options) || isByPath
+        && namesPartitions(oursIn(((InsertIntoHadoopFsRelationCommand) write).options()))) {
+      throw ReplacePartitions.refusal("this table", KeepNewFiles.NEEDS_PROTOCOL);
+    }
+  }
+
+  private static boolean namesPartitions(Map<String, String> options) {
+    return options.containsKey(ConfKeys.REPLACE_PARTITIONS);
+  }
 
   /** Checks {@code saveAsTable} before Spark replaces its options with those of the table. */
   public static void checkTable(SparkSession session, LogicalPlan plan)
@@ -79,8 +117,9 @@ public final class IgnoredOptions {
         && names.stream().anyMatch("replaceWhere"::equalsIgnoreCase)) {
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The overwrite of "
           + write.outputPath() + " did not start, because Spark ignores replaceWhere for plain"
-          + " files, and would also delete rows outside that condition. Remove the option. To"
-          + " replace only the partitions that get rows, set partitionOverwriteMode to dynamic");
+          + " files, and would also delete rows outside that condition. Name the partitions"
+          + " instead, as in .option(\"partitionOverwriteMode\", \"dynamic\").option(\""
+          + ConfKeys.REPLACE_PARTITIONS + "\", \"day=1,day=2\")");
     }
   }
 
@@ -99,6 +138,10 @@ public final class IgnoredOptions {
     }
     Map<String, String> options = optionsOf(plan);
     UnknownKeys.refuseNearMisses(options.keySet());
+    if (namesPartitions(options)) {
+      throw ReplacePartitions.refusal("this table", "the command " + name + " is not a dynamic"
+          + " overwrite of a file source or a Hive table. Remove the names");
+    }
     if (APPENDS.contains(name) && options.containsKey(ConfKeys.JOB_IDEMPOTENCY_KEY)) {
       throw IdempotencyKey.refusal("this table",
           ELSEWHERE + ". Use a file source table or a Hive table");

@@ -3,6 +3,7 @@ package io.commitbridge.internal.spark.options;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Undeclared;
+import io.commitbridge.internal.settings.ReplacePartitions;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Plans;
@@ -13,8 +14,10 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
@@ -33,7 +36,7 @@ import scala.Option;
 
 /**
  * Carries the options of one SQL statement to its write. They come from {@code INSERT … WITH (…)}
- * or from the hint {@value #HINT}, and travel as a hint in the query.
+ * or from one of two hints, and travel as a hint in the query.
  * See docs/design/spark.md#the-options-of-a-statement.
  */
 public final class StatementOptions {
@@ -73,9 +76,8 @@ public final class StatementOptions {
       if (node instanceof InsertIntoStatement) {
         return resolveInsert((InsertIntoStatement) node);
       }
-      if (node instanceof UnresolvedHint && ((UnresolvedHint) node).name().equalsIgnoreCase(HINT)) {
-        return new ResolvedHint(((UnresolvedHint) node).child(),
-            new Options(Collections.singletonMap(ConfKeys.JOB_IDEMPOTENCY_KEY, keyOf(node))));
+      if (node instanceof UnresolvedHint) {
+        return resolveHint((UnresolvedHint) node);
       }
       if (node instanceof UnresolvedRelation && !optionsOf(node).isEmpty()) {
         // Spark passes the target of INSERT INTO IDENTIFIER(…) here alone, after its statement.
@@ -163,19 +165,33 @@ public final class StatementOptions {
         : identifier;
   }
 
-  private static String keyOf(LogicalPlan hint) throws CommitbridgeException {
-    List<Object> parameters = SparkMethod.HINT_PARAMETERS.list(hint);
-    Object key = parameters.size() == 1 ? parameters.get(0) : null;
-    // Without quotes, Spark would read 2026-03-01 as a subtraction and 007 as the number 7.
-    if (key instanceof Literal && ((Literal) key).dataType().typeName().startsWith("string")) {
-      key = String.valueOf(((Literal) key).value());
+  private static LogicalPlan resolveHint(UnresolvedHint hint) throws CommitbridgeException {
+    boolean isKey = hint.name().equalsIgnoreCase(HINT);
+    if (!isKey && !hint.name().equalsIgnoreCase(ReplacePartitions.HINT)) {
+      return hint;
     }
-    if (key instanceof String) {
-      return (String) key;
+    List<String> strings = SparkMethod.HINT_PARAMETERS.list(hint).stream()
+        .map(StatementOptions::stringOf).collect(Collectors.toList());
+    if (strings.contains(null) || isKey && strings.size() != 1) {
+      throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The statement did not"
+          + " start, because its hint " + (isKey
+              ? HINT + " needs exactly one string. Write it as /*+ " + HINT
+                  + "('orders/2026-03-01')"
+              : ReplacePartitions.HINT + " takes only strings. Write it as /*+ "
+                  + ReplacePartitions.HINT + "('day=1', 'day=2')") + " */");
     }
-    throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The statement did not"
-        + " start, because its hint " + HINT + " needs exactly one string. Write it as /*+ " + HINT
-        + "('orders/2026-03-01') */");
+    return new ResolvedHint(hint.child(), new Options(Collections.singletonMap(
+        isKey ? ConfKeys.JOB_IDEMPOTENCY_KEY : ConfKeys.REPLACE_PARTITIONS,
+        String.join(",", strings))));
+  }
+
+  /** Without quotes, Spark would read 2026-03-01 as a subtraction and 007 as the number 7. */
+  private static String stringOf(Object parameter) {
+    if (parameter instanceof Literal
+        && ((Literal) parameter).dataType().typeName().startsWith("string")) {
+      return String.valueOf(((Literal) parameter).value());
+    }
+    return parameter instanceof String ? (String) parameter : null;
   }
 
   private static Map<String, String> optionsOf(LogicalPlan relation) {
@@ -206,6 +222,22 @@ public final class StatementOptions {
       }
     }
     return all;
+  }
+
+  /** Refuses partitions that a view, a subquery or a joined input has named for another table. */
+  public static void requireOwnPartitions(LogicalPlan write) throws CommitbridgeException {
+    Set<LogicalPlan> own = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (LogicalPlan node = write; !node.nodeName().equals("View") && own.add(node); ) {
+      List<LogicalPlan> children = SparkMethod.CHILDREN.list(node);
+      children.removeIf(child -> child.nodeName().equals("CTERelationDef"));
+      node = children.size() == 1 ? children.get(0) : node;
+    }
+    if (Plans.nodes(write).stream().filter(node -> !own.contains(node))
+        .anyMatch(node -> valuesOf(node).containsKey(ConfKeys.REPLACE_PARTITIONS))) {
+      throw ReplacePartitions.refusal("this table", "the hint " + ReplacePartitions.HINT + " is in"
+          + " a view, a subquery, a join or a union, and may be meant for another table. Give it"
+          + " only to the outermost query");
+    }
   }
 
   private static Map<String, String> valuesOf(LogicalPlan node) {

@@ -153,7 +153,8 @@ public final class DaemonProtocol extends PortableProtocol {
     if (RowReports.showNoRows(attempts)) {
       driver(context).noteNoRows();
     }
-    driver(context).noteReplaced(replacements.complete(dynamicPartitionOverwrite, replaced));
+    driver(context).noteReplaced(
+        replacements.complete(dynamicPartitionOverwrite, replaced, write.namedPartitions));
     StrayFiles.endJob(context.getConfiguration());
     try {
       commitAttempts(context, attempts);

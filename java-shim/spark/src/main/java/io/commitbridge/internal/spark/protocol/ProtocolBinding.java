@@ -89,6 +89,13 @@ final class ProtocolBinding implements RunningWrite.Binding {
 
   @Override
   public void apply(JobOptions.Builder options) {
+    if (!write.namedPartitions.isEmpty()) {
+      // A catalog may list the partitions, also if the write goes to its table's path.
+      options.setConflictMode(ConflictMode.CONFLICT_MODE_REPLACE).setReplaceHidden(true)
+          .setConflictScope(ConflictScope.CONFLICT_SCOPE_NAMED_PARTITIONS)
+          .addAllReplacePartitions(write.namedPartitions).setKeepPartitionDirectories(true);
+      return;
+    }
     // Which partitions have a location of their own is only known to the tasks.
     options.setAllowOtherLocations(true);
     if (dynamicOverwrite) {

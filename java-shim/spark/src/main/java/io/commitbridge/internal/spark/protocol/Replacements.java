@@ -44,9 +44,14 @@ final class Replacements {
    * Returns the replaced directories. Call it after {@link #detach}.
    *
    * @param deleted the directories that Spark has asked the job to delete
+   * @param named the partitions that the write has named
    */
-  Set<Path> complete(boolean isDynamic, List<Path> deleted) {
-    if (!isDynamic) {
+  Set<Path> complete(boolean isDynamic, List<Path> deleted, List<String> named) {
+    if (!named.isEmpty()) {
+      directories.clear();
+      // Without the dot, a name with a colon would be taken for a URI.
+      named.forEach(name -> directories.add(new Path(destination, "./" + name)));
+    } else if (!isDynamic) {
       deleted.forEach(path -> directories.add(Destination.qualify(path, conf)));
       if (deleted.isEmpty()
           && conf.getTrimmed(ConfKeys.CONFLICT_MODE, "").equalsIgnoreCase("replace")) {

@@ -3,6 +3,7 @@ package io.commitbridge.internal.spark.rewrites;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.internals.Catalogs;
+import io.commitbridge.internal.spark.scans.PartitionFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -60,11 +61,11 @@ final class CatalogPartitions {
         && !History.OF_DRIVER.deletions.hasLeftBehind(file);
   }
 
-  /** Returns null unless the path is that of a partition. Hive writes the names in lower case. */
+  /** Returns null unless the path is in a partition. Hive writes the names in lower case. */
   private List<String> valuesIn(Place place) {
     String[] names = place.below(root).split("/");
     List<String> found = new ArrayList<>();
-    for (int i = 0; i < names.length && names.length == columns.length; i++) {
+    for (int i = 0; i < Math.min(names.length, columns.length); i++) {
       String[] parts = names[i].split("=", 2);
       if (parts.length == 2
           && columns[i].equalsIgnoreCase(ExternalCatalogUtils.unescapePathName(parts[0]))) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 
 /**
@@ -29,6 +30,10 @@ final class CopiedReads {
   /** Whether any of the scans may have looked into the replaced directories. */
   boolean isNear() {
     return !extents.isEmpty();
+  }
+
+  List<ScanScope> scopes() {
+    return extents.keySet().stream().map(scan -> scan.scope).collect(Collectors.toList());
   }
 
   /** Names each present file but the missed ones, which the daemon then finds to be new. */

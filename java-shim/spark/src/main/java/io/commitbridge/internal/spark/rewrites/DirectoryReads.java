@@ -66,6 +66,10 @@ final class DirectoryReads {
     return files.getOrDefault(place, Collections.emptyMap());
   }
 
+  Stream<FileStatus> files() {
+    return files.values().stream().flatMap(byName -> byName.values().stream());
+  }
+
   Set<Place> withFiles() {
     return files.keySet();
   }
@@ -77,9 +81,10 @@ final class DirectoryReads {
     return all;
   }
 
-  /** Merges the scans of a query. Directories outside the destination get a base of their own. */
-  static List<ReadDirectory> merge(List<DirectoryReads> scans, Place destination, Places replaced) {
-    Set<Place> places = new TreeSet<>();
+  /** Merges the scans of a query. A compaction has missed each file that none of them has read. */
+  static List<ReadDirectory> merge(
+      List<DirectoryReads> scans, Place destination, Places replaced, boolean isCompaction) {
+    Set<Place> places = new TreeSet<>(isCompaction ? replaced.all() : Collections.emptySet());
     scans.forEach(scan -> places.addAll(scan.places()));
     List<ReadDirectory> directories = new ArrayList<>();
     for (Place place : places) {
@@ -90,7 +95,7 @@ final class DirectoryReads {
         directory.setBase(replaced.pathOf(base).toString());
       }
       directories.add(directory.setPath(place.below(base))
-          .setExtent(scans.stream().map(scan -> scan.extentOf(place))
+          .setExtent(isCompaction ? READ_EXTENT_TREE : scans.stream().map(it -> it.extentOf(place))
               .max(Comparator.naturalOrder()).get())
           .addAllFiles(mergeFiles(scans, place)).build());
     }

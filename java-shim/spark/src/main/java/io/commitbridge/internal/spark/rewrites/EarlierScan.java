@@ -32,7 +32,8 @@ final class EarlierScan {
 
   /** Estimates the memory of this object, most of which may be the definition of a table. */
   long bytes() {
-    return 8_000L + 8L * hashes.length + 400L * scope.directories.size();
+    return 8_000L + 8L * hashes.length
+        + 400L * (scope.directories.size() + scope.spellings.size());
   }
 
   private static long hashOf(FileStatus file) {

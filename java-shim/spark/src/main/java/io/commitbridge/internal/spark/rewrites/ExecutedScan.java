@@ -4,11 +4,13 @@ import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.PartitionFilter;
 import io.commitbridge.internal.spark.scans.ScanPartitions;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.spark.scans.ScanSource.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -48,19 +50,23 @@ final class ExecutedScan {
     return files.filter(any -> source.kind != Kind.OTHER).map(it -> new ScanScope(source, it));
   }
 
-  /** Returns the files that the scan has listed in its partitions, but has left out. */
+  /** Returns the files that the scan has listed in its partitions, but leaves out on purpose. */
   List<FileStatus> skippedFiles(PartitionFilter filter) {
     List<FileStatus> skipped = new ArrayList<>();
     if (source.kind == Kind.HIVE || source.kind == Kind.CATALOG && !selection().isPresent()) {
       return skipped;
     }
     DirectoryReads read = DirectoryReads.of(files.get().stream());
-    InMemoryFileIndex listed = ScanPartitions.list(source, source.filters).listed();
+    ScanSource pruned = ScanPartitions.list(source, source.filters);
+    InMemoryFileIndex listed = pruned.listed();
+    Places leaves = new Places(source.isFlat() || source.partitionedTable().isPresent()
+        ? pruned.roots : Collections.emptyList());
     for (Iterator<FileStatus[]> it = listed.leafDirToChildrenFiles().valuesIterator();
         it.hasNext(); ) {
       FileStatus[] all = it.next();
       Place place = Place.around(all[0]);
-      if (!read.filesIn(place).isEmpty() || filter.accepts(place)) {
+      boolean isNested = leaves.holds(place) && !leaves.all().contains(place);
+      if (!isNested && (!read.filesIn(place).isEmpty() || filter.accepts(place))) {
         // The jar itself may delete Parquet's summary files before the commit.
         Arrays.stream(all).filter(DirectoryReads::mayHaveRows)
             .filter(file -> !read.filesIn(place).containsKey(file.getPath().getName()))

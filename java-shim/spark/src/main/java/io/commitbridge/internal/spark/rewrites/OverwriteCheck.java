@@ -38,19 +38,17 @@ public final class OverwriteCheck {
   private static final String ADVICE = ". Let no other job write there while this one runs. To turn"
       + " this warning off, run SET `" + ConfKeys.SPARK_LOST_UPDATE_CHECK + "`=false before the"
       + " write, and RESET that key after it";
-  private static final String ADVICE_FOR_COPY = "The query reads a checkpoint or files that this"
-      + " session has made from the table, so make that copy again. But if the program has deleted"
-      + " the table's old files, append the copy instead, because no other has those rows. To"
-      + " restore an old copy on purpose, set " + ConfKeys.SPARK_LOST_UPDATE_CHECK + "=false. ";
 
   private final Path destination;
   private final boolean keepsNewFiles;
   private final QueryReads reads;
+  private final Refusals refusals;
 
   private OverwriteCheck(Path destination, boolean keepsNewFiles, QueryReads reads) {
     this.destination = destination;
     this.keepsNewFiles = keepsNewFiles;
     this.reads = reads;
+    refusals = new Refusals(reads, destination, keepsNewFiles);
   }
 
   /** Runs during analysis, because Spark's own protocol deletes before any committer runs. */
@@ -135,6 +133,12 @@ public final class OverwriteCheck {
 
   /** Returns null if the commit replaces nothing that the query has read. */
   public NamedReads readsOf(Collection<Path> replaced) throws IOException {
+    NamedReads named = name(replaced);
+    refusals.refuseSecondSpelling(new Places(replaced));
+    return named;
+  }
+
+  private NamedReads name(Collection<Path> replaced) throws IOException {
     String cause;
     try {
       Optional<List<ReadDirectory>> found = reads.of(replaced);
@@ -175,35 +179,14 @@ public final class OverwriteCheck {
 
   /** Whether Spark's cache must survive a refusal, because it may have the only copy of rows. */
   public boolean keepsCache() {
-    return reads.mayHaveOnlyCopy();
+    return reads.mayHaveOnlyCopy;
   }
 
-  /** Refreshes Spark's view of the table after a STALE_READ, and says how to go on. */
-  public String refused() {
-    if (keepsCache()) {
-      return adviceForOnlyCopy();
+  /** Refreshes Spark's view of the table after the daemon's STALE_READ, and returns the error. */
+  public String refused(String message) {
+    if (!keepsCache()) {
+      reads.refresh();
     }
-    reads.refresh();
-    return (reads.hasNamedCopies() ? ADVICE_FOR_COPY : "")
-        + "Build the query from a new DataFrame, because the old one lacks any column that the"
-        + " other write has added. Read a table after REFRESH TABLE, and a path with mergeSchema if"
-        + " its files can have different columns"
-        + (reads.mayHaveReadByCatalog() ? ". If you read the table by name and the catalog lacks"
-            + " the file's partition, first run ALTER TABLE RECOVER PARTITIONS, or delete that"
-            + " partition's files" : "")
-        + (keepsNewFiles ? "" : ". If the job only compacts files, " + ConfKeys.KEEP_NEW_FILES
-            + "=true keeps the appended ones");
-  }
-
-  /** A file that the user has deleted by hand looks the same as another job's rewrite. */
-  private String adviceForOnlyCopy() {
-    String key = ConfKeys.SPARK_LOST_UPDATE_CHECK;
-    return "But the query may hold the only copy of some rows, so its cache is kept. A new"
-        + " application would lose those rows. If you have deleted the files yourself and no other"
-        + " job writes the table, repeat the write in this application with the option " + key
-        + "=false" + (keepsNewFiles ? " and without " + ConfKeys.KEEP_NEW_FILES : "")
-        + ". For SQL and insertInto, run SET `" + key + "`=false before the write, and RESET that"
-        + " key after it. If another job has replaced the files, unpersist the input, run REFRESH"
-        + " TABLE for a named table, and read again";
+    return refusals.explain(message);
   }
 }

@@ -20,7 +20,7 @@ final class Places {
   }
 
   boolean holds(Place place) {
-    return holderOf(place) != null;
+    return place != null && holderOf(place) != null;
   }
 
   /** Whether a directory of one set is in a directory of the other. */

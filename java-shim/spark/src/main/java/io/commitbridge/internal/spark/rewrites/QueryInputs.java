@@ -3,6 +3,7 @@ package io.commitbridge.internal.spark.rewrites;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.PartitionFilter;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import java.util.ArrayList;
 import java.util.HashMap;

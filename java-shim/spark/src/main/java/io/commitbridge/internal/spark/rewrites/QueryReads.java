@@ -48,10 +48,15 @@ final class QueryReads {
   private final Configuration conf;
   private final boolean keepsNewFiles;
   /** The scans that the commit has named. */
-  private final List<ExecutedScan> named = new ArrayList<>();
-  private boolean hasNamedCopies;
+  final List<ExecutedScan> named = new ArrayList<>();
+  /** Where the scans have looked, and what they have found. */
+  final List<ScanScope> scopes = new ArrayList<>();
+  final List<DirectoryReads> all = new ArrayList<>();
+  Replaced replaced;
+  boolean hasNamedCopies;
+  /** Whether a cache may hold rows whose files are gone. A refresh would discard those rows. */
+  boolean mayHaveOnlyCopy;
   private boolean hasWarned;
-  private boolean mayHaveOnlyCopy;
 
   QueryReads(SparkSession session, QueryExecution query, Path destination, Configuration conf,
       boolean keepsNewFiles) {
@@ -109,23 +114,22 @@ final class QueryReads {
    * last task. It returns nothing if scans of the destination were planned, but none has run.
    */
   Optional<List<ReadDirectory>> of(Collection<Path> directories) throws IOException {
-    Replaced replaced = new Replaced(destination, directories, session, conf);
-    OwnWrites own = ownWrites(replaced,
+    replaced = new Replaced(destination, directories, session, conf);
+    OwnWrites own = ownWrites(
         query.tracker().phases().apply(QueryPlanningTracker.OPTIMIZATION()).startTimeMs());
     // A job that keeps new files has asked for the comparison of every scan.
     List<ExecutedScan> scans = keepsNewFiles ? QueryScans.of(query.executedPlan()) : inputs.scans();
-    List<DirectoryReads> all = new ArrayList<>();
     for (ExecutedScan scan : scans) {
-      DirectoryReads reads = readsOf(scan, replaced);
+      DirectoryReads reads = readsOf(scan);
       if (!reads.places().isEmpty()) {
-        correct(scan, reads, replaced, own);
+        correct(scan, reads, own);
         all.add(reads);
         named.add(scan);
       }
     }
     // A copy has missed the very files that such a job must keep.
     if (!keepsNewFiles) {
-      addCopies(scans, replaced, all);
+      addCopies(scans);
     }
     replaced.refuseLinksAround(
         all.stream().flatMap(reads -> reads.places().stream()).collect(Collectors.toSet()));
@@ -134,44 +138,44 @@ final class QueryReads {
         && scans.stream().noneMatch(scan -> scan.files.isPresent())
         && (keepsNewFiles || inputs.plansFileScanOf(replaced.places, destination));
     return isUnknown ? Optional.empty()
-        : Optional.of(DirectoryReads.merge(all, destination, replaced.places));
+        : Optional.of(DirectoryReads.merge(all, destination, replaced.places, keepsNewFiles));
   }
 
-  private void addCopies(List<ExecutedScan> scans, Replaced replaced, List<DirectoryReads> all)
-      throws IOException {
+  private void addCopies(List<ExecutedScan> scans) throws IOException {
     Copies copies = Copies.of(session);
     for (Map.Entry<Set<Copy>, List<FileStatus>> input
         : copies.readBy(scans, inputs.rdds(), WriteAuthor.of(session)).entrySet()) {
       CopiedReads copied = new CopiedReads(copies.scansBehind(
-          input.getKey(), destination, hasSetAside(input.getValue(), replaced)), replaced);
+          input.getKey(), destination, hasSetAside(input.getValue())), replaced);
       if (copied.isNear()) {
-        all.add(copied.find(ownWrites(replaced, Long.MAX_VALUE)));
+        all.add(copied.find(ownWrites(Long.MAX_VALUE)));
+        scopes.addAll(copied.scopes());
         hasNamedCopies = true;
       }
     }
   }
 
   /** Tests that files are outside both the replaced directories and the scan that made them. */
-  private Predicate<EarlierScan> hasSetAside(List<FileStatus> files, Replaced replaced) {
-    Replaced aside = new Replaced(destination,
-        files.stream().map(it -> it.getPath().getParent()).collect(Collectors.toSet()), session,
-        conf);
+  private Predicate<EarlierScan> hasSetAside(List<FileStatus> files) {
+    Replaced aside = replaced.with(
+        files.stream().map(it -> it.getPath().getParent()).collect(Collectors.toSet()));
     boolean isOutside = !files.isEmpty() && !aside.places.overlaps(replaced.places);
     return scan -> isOutside && scan.scope.extentsIn(aside).places().isEmpty();
   }
 
-  private OwnWrites ownWrites(Replaced replaced, long endedByMs) {
+  private OwnWrites ownWrites(long endedByMs) {
     return new OwnWrites(
         History.OF_DRIVER.jobsBefore(WriteAuthor.of(session), query.id(), endedByMs),
         place -> place.overlaps(destination) || replaced.places.holds(place));
   }
 
-  /** Names the files that a scan has read, and those that it leaves out on purpose. */
-  private static DirectoryReads readsOf(ExecutedScan scan, Replaced replaced) throws IOException {
+  /** Names the read files and, except in a compaction, those that are left out on purpose. */
+  private DirectoryReads readsOf(ExecutedScan scan) throws IOException {
     ScanScope scope = scan.scope().orElse(null);
     if (scope == null) {
       return new DirectoryReads();
     }
+    scopes.add(scope);
     DirectoryReads reads = DirectoryReads.of(scan.files.get().stream());
     reads.withFiles().removeIf(place -> !replaced.places.holds(place));
     boolean isExact = scope.cover(reads, replaced);
@@ -179,7 +183,7 @@ final class QueryReads {
       return reads;
     }
     for (FileStatus file : scan.skippedFiles(scope.filter)) {
-      if (reads.covers(Place.around(file))) {
+      if (!keepsNewFiles && reads.covers(Place.around(file))) {
         reads.add(Place.around(file), file);
       }
     }
@@ -193,7 +197,8 @@ final class QueryReads {
         continue;
       }
       present.filesIn(place).forEach((name, file) -> {
-        if (!reads.filesIn(place).containsKey(name) && !scope.wouldRead(file, replaced)) {
+        if (!keepsNewFiles && !reads.filesIn(place).containsKey(name)
+            && !scope.wouldRead(file, replaced)) {
           reads.add(place, file);
         }
       });
@@ -201,19 +206,8 @@ final class QueryReads {
     return reads;
   }
 
-  /** Whether the commit has named a scan that may have taken its partitions from the catalog. */
-  boolean mayHaveReadByCatalog() {
-    return hasNamedCopies
-        || named.stream().anyMatch(scan -> scan.source.partitionedTable().isPresent());
-  }
-
-  boolean hasNamedCopies() {
-    return hasNamedCopies;
-  }
-
   /** Takes into account what Spark's listing cannot tell. Most scans need no new listing. */
-  private void correct(ExecutedScan scan, DirectoryReads reads, Replaced replaced, OwnWrites own)
-      throws IOException {
+  private void correct(ExecutedScan scan, DirectoryReads reads, OwnWrites own) throws IOException {
     // With keep-new-files, the session's own overwrites must cause a refusal.
     boolean outlivesFiles = scan.outlivesFiles(conf);
     boolean missesOwn = !keepsNewFiles && (outlivesFiles || own.mayBeMissedBy(reads));
@@ -256,21 +250,14 @@ final class QueryReads {
     }
   }
 
-  /** Whether a cache may hold rows whose files are gone. A refresh would discard those rows. */
-  boolean mayHaveOnlyCopy() {
-    return mayHaveOnlyCopy;
-  }
-
   /** On other stores, the connector and the daemon may take a file's date from different fields. */
   static boolean hasComparableDates(Place place) {
     return place.hasScheme("s3") || place.hasScheme("file");
   }
 
   private boolean needsDates(DirectoryReads reads) {
-    int count = reads.withFiles().stream().mapToInt(place -> reads.filesIn(place).size()).sum();
-    return hasComparableDates(destination) && count <= MAX_DATED_FILES
-        && reads.withFiles().stream().flatMap(place -> reads.filesIn(place).values().stream())
-            .anyMatch(QueryReads::mayBeRewrittenUnnoticed);
+    return hasComparableDates(destination) && reads.files().count() <= MAX_DATED_FILES
+        && reads.files().anyMatch(QueryReads::mayBeRewrittenUnnoticed);
   }
 
   private static boolean mayBeRewrittenUnnoticed(FileStatus file) {

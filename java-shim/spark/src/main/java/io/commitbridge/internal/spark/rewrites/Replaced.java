@@ -40,6 +40,11 @@ final class Replaced {
     places = new Places(paths);
   }
 
+  /** Returns other directories of the destination, or the same ones to be listed again. */
+  Replaced with(Collection<Path> paths) {
+    return new Replaced(destination, paths, session, conf);
+  }
+
   /** Returns the committed files with rows, in the replaced directories that hold these places. */
   DirectoryReads filesAround(Collection<Place> wanted) throws IOException {
     Set<Path> directories = directoriesAround(wanted);

@@ -1,12 +1,14 @@
 package io.commitbridge.internal.spark.rewrites;
 
-import static io.commitbridge.proto.v1.ReadExtent.READ_EXTENT_DIRECTORY;
 import static io.commitbridge.proto.v1.ReadExtent.READ_EXTENT_TREE;
 
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.scans.Glob;
+import io.commitbridge.internal.spark.scans.PartitionFilter;
 import io.commitbridge.internal.spark.scans.ScanSource;
+import io.commitbridge.internal.spark.scans.Spellings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -24,10 +26,12 @@ final class ScanScope {
   final PartitionFilter filter;
   /** The partitions in which a scan of the catalog has found files, or else its directories. */
   final Set<Place> directories;
+  /** Maps each directory with files that Spark would spell differently to that spelling. */
+  final Map<Place, Place> spellings;
   private final Optional<CatalogTable> table;
   private final Optional<Glob> glob;
   private final Optional<Predicate<Path>> pathFilter;
-  /** Whether the scan ignores subdirectories. */
+  /** Whether the scan ignores subdirectories. Other engines may read them, so it misses rows. */
   private final boolean isFlat;
 
   ScanScope(ScanSource source, List<FileStatus> files) {
@@ -37,8 +41,9 @@ final class ScanScope {
     pathFilter = source.pathFilter();
     Stream<Place> roots = glob.isPresent() ? Stream.empty()
         : source.roots.stream().filter(root -> !source.isFile(root)).map(Place::of);
-    directories = (table.isPresent() ? files.stream().map(Place::around) : roots)
-        .collect(Collectors.toSet());
+    Set<Place> withFiles = files.stream().map(Place::around).collect(Collectors.toSet());
+    directories = table.isPresent() ? withFiles : roots.collect(Collectors.toSet());
+    spellings = Spellings.of(source, withFiles);
     isFlat = source.isFlat();
   }
 
@@ -53,7 +58,7 @@ final class ScanScope {
       return coverPartitions(reads, replaced) && !pathFilter.isPresent();
     }
     directories.stream().filter(replaced.places::holds).filter(filter::accepts)
-        .forEach(it -> reads.setExtent(it, isFlat ? READ_EXTENT_DIRECTORY : READ_EXTENT_TREE));
+        .forEach(it -> reads.setExtent(it, READ_EXTENT_TREE));
     replaced.places.all().stream().filter(this::reaches).filter(filter::accepts)
         .forEach(it -> reads.setExtent(it, READ_EXTENT_TREE));
     return !glob.isPresent() && !pathFilter.isPresent()
@@ -76,7 +81,7 @@ final class ScanScope {
   private boolean coverPartitions(DirectoryReads reads, Replaced replaced) {
     Place root = Place.of(new Path(table.get().location()));
     directories.stream().filter(replaced.places::holds)
-        .forEach(place -> reads.setExtent(place, READ_EXTENT_DIRECTORY));
+        .forEach(place -> reads.setExtent(place, READ_EXTENT_TREE));
     boolean isExact = true;
     for (Place place : replaced.places.all()) {
       if (directories.contains(place)) {
@@ -88,7 +93,7 @@ final class ScanScope {
         isExact = false;
       } else if (!place.isWithin(root) && root.overlaps(replaced.destination)
           && replaced.partitionsOf(table.get()).selects(place, filter)) {
-        reads.setExtent(place, READ_EXTENT_DIRECTORY);
+        reads.setExtent(place, READ_EXTENT_TREE);
       }
     }
     return isExact;
@@ -102,8 +107,28 @@ final class ScanScope {
     if (!table.isPresent()) {
       return glob.map(it -> it.reaches(Place.of(file.getPath()), true)).orElse(true);
     }
+    for (Place it = Place.around(file); replaced.places.holds(it); it = it.parent()) {
+      if (isOwn(it, replaced)) {
+        return true;
+      }
+    }
+    return isUnlisted(file, replaced);
+  }
+
+  private boolean isOwn(Place directory, Replaced replaced) {
+    return directories.contains(directory)
+        || table.isPresent() && replaced.partitionsOf(table.get()).selects(directory, filter);
+  }
+
+  /** Whether the scan has missed the file because the catalog lacks its partition. */
+  boolean isUnlisted(FileStatus file, Replaced replaced) {
+    return table.isPresent() && replaced.partitionsOf(table.get()).lacksPartitionOf(file);
+  }
+
+  /** Whether the scan has missed the file because it is in a subdirectory. */
+  boolean isNested(FileStatus file, Replaced replaced) {
     Place place = Place.around(file);
-    return directories.contains(place) || replaced.partitionsOf(table.get()).selects(place, filter)
-        || replaced.partitionsOf(table.get()).lacksPartitionOf(file);
+    return !glob.isPresent() && !isOwn(place, replaced) && (table.isPresent()
+        ? wouldRead(file, replaced) : isFlat && place.nearestIn(directories) != null);
   }
 }

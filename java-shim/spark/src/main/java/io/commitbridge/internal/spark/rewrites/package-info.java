@@ -8,6 +8,7 @@
  *   <li>The jar only names files. The daemon compares them with what the commit deletes.
  *   <li>The files come from the scans that have run, never from an index that may be newer.
  *   <li>A doubt causes a refusal, unless the job may hold the only copy of the rows.
+ *   <li>A compaction deletes only what it has read.
  *   <li>Recording a read never fails its statement.
  *   <li>Each session has its own {@link Copies}, so no other session can make it forget one.
  * </ul>

@@ -1,8 +1,11 @@
 package io.commitbridge.internal.spark.statement;
 
+import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.spark.internals.SparkCommand;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.Command;
@@ -39,6 +42,13 @@ public final class RunningStatement {
         return BoxedUnit.UNIT;
       });
     }
+    return writes;
+  }
+
+  /** Returns those of the statement's file source writes that have this qualified destination. */
+  public List<InsertIntoHadoopFsRelationCommand> writesTo(Path destination, Configuration conf) {
+    List<InsertIntoHadoopFsRelationCommand> writes = writes();
+    writes.removeIf(write -> !Destination.qualify(write.outputPath(), conf).equals(destination));
     return writes;
   }
 

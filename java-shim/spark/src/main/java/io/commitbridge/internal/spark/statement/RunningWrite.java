@@ -2,6 +2,8 @@ package io.commitbridge.internal.spark.statement;
 
 import io.commitbridge.internal.committer.JobBinding;
 import io.commitbridge.internal.settings.ObjectOptions;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -14,6 +16,10 @@ public final class RunningWrite {
   /** Whether it is an overwrite that may be the first write of a new table. */
   public boolean mayCreateTable;
   public boolean addedRows = true;
+  /** The directories that it replaces even if they get no rows, relative to its destination. */
+  public List<String> namedPartitions = Collections.emptyList();
+  /** The catalog's partitions in those directories. */
+  public List<String> namedInCatalog = Collections.emptyList();
   public Listener listener = (destination, directories, nanos, conf) -> {};
 
   /** Learns of an overwrite at once, because the catalog's update may still fail after it. */

@@ -1,7 +1,6 @@
-package io.commitbridge.internal.spark.rewrites;
+package io.commitbridge.internal.spark.scans;
 
 import io.commitbridge.internal.engine.Place;
-import io.commitbridge.internal.spark.scans.ScanSource;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -18,22 +17,22 @@ import scala.Function1;
 import scala.Option;
 
 /** Tells whether a scan would select a partition's directory, which need not exist. */
-final class PartitionFilter {
+public final class PartitionFilter {
   private final List<Expression> conditions;
   private final ZoneId zone = DateTimeUtils.getZoneId(SQLConf.get().sessionLocalTimeZone());
 
-  PartitionFilter(ScanSource source) {
+  public PartitionFilter(ScanSource source) {
     conditions = source.filters;
   }
 
   /** Returns false only if the values in the directory's path rule it out. */
-  boolean accepts(Place place) {
+  public boolean accepts(Place place) {
     Map<String, String> values = valuesIn(place);
     return conditions.stream().allMatch(condition -> mayHold(condition, values));
   }
 
   /** Whether the directory's path has all values that the conditions need. */
-  boolean decides(Place place) {
+  public boolean decides(Place place) {
     Map<String, String> values = valuesIn(place);
     return conditions.stream().noneMatch(condition -> needsMoreThan(condition, values));
   }
