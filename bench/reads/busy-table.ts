@@ -93,15 +93,17 @@ export class BusyTable {
     this.ended[writer].push(number);
   }
 
-  /** Lists the whole table in a new session, and returns the names of the writers' files without opening them. */
+  /**
+   * Lists the whole table in a new session, and judges the files that the query would read. It runs no task,
+   * because the next overwrite would have deleted two of those files by then.
+   */
   private async query(table: string, reader: Reader): Promise<Omit<BusyRead, 'source'>> {
     const before = structuredClone(this.ended);
-    const names = "concat_ws(' ', collect_list(_metadata.file_name))";
     const startMs = performance.now();
     const { texts = [], error } = await this.application.spark.step({
-      do: 'sql',
-      statements: [`select ${names} from ${table} where _metadata.file_size < 1000`],
-      conf: { ...readers[reader], 'spark.sql.files.openCostInBytes': '1' },
+      do: 'planned-files',
+      query: `select * from ${table} where _metadata.file_size < 1000`,
+      conf: readers[reader],
     });
     const [ms, fault] = [performance.now() - startMs, error ?? faultOf(texts.join(), before)];
     say(`${reader} on ${table}: ${ms.toFixed(0)} ms, ${fault ?? 'whole jobs'}`);

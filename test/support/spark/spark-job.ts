@@ -10,6 +10,7 @@ export type SparkStep =
   | V2Step
   | StreamStep
   | SqlStep
+  | PlannedFilesStep
   | TimedSqlStep
   | ProgramStep
   | ProofStep
@@ -147,6 +148,13 @@ export interface StreamStep {
 export interface SqlStep {
   do: 'sql';
   statements: string[];
+  conf?: StepConf;
+}
+
+/** Returns the files that the tasks of a query would read, without running them. */
+export interface PlannedFilesStep {
+  do: 'planned-files';
+  query: string;
   conf?: StepConf;
 }
 

@@ -9,11 +9,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.ExecutorAllocationClient;
+import org.apache.spark.Partition;
 import org.apache.spark.scheduler.ExecutorDecommissionInfo;
 import org.apache.spark.sql.DataFrameWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.FilePartition;
+import org.apache.spark.sql.execution.datasources.PartitionedFile;
 import scala.Option;
 
 /**
@@ -26,6 +29,7 @@ import scala.Option;
  * {@link OutputFormats}; {@code load-avro}: the rows of Avro files; {@code v2}: see {@link V2Write}; {@code stream}: see
  * {@link StreamStep}. {@code registry}: how many attempts each JVM still knows.
  * {@code interrupt}: interrupts the thread of the step before. {@code cancel}: cancels the jobs of the step before.
+ * {@code planned-files}: the files that the tasks of {@code query} would read.
  * {@code decommission}: the only executor gets no more tasks, and ends with those that it has.
  *
  * <p>Rows come back as sorted texts; {@code save}, {@code rdd} and {@code v2} also return what Spark counted as bytes written.
@@ -72,6 +76,15 @@ public final class MatrixStep {
           last = spark.sql(statement.asText());
         }
         putRows(last, result);
+        return true;
+      case "planned-files":
+        ArrayNode files = result.putArray("texts");
+        for (Partition task :
+            spark.sql(step.get("query").asText()).queryExecution().toRdd().partitions()) {
+          for (PartitionedFile file : ((FilePartition) task).files()) {
+            files.add(file.filePath().toString());
+          }
+        }
         return true;
       case "load":
         putRows(
