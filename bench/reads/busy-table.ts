@@ -136,9 +136,9 @@ export async function compareBusyTimes(application: Application, queries: number
   const of = (reader: Reader): BusyRead[] => reads.filter((read) => read.reader === reader);
   const faults = (reader: Reader): string[] => of(reader).flatMap(({ fault }) => fault ?? []);
   const msOf = (reader: Reader, source: string): number =>
-    median(of(reader).flatMap((read) => (read.source === source ? read.ms : [])));
+    median(of(reader).flatMap((read) => (source.includes(read.source) ? read.ms : [])));
   return [
-    ...Object.keys(sources).map((source) => [
+    ...[...Object.keys(sources), Object.keys(sources).join(' and ')].map((source) => [
       `a busy table ${source}, ms`,
       ...withRatio(msOf('stock', source), msOf('default', source)),
     ]),

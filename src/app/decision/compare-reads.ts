@@ -6,6 +6,7 @@ import { DeletionList } from '../../core/records/plan.js';
 import { compareUtf8 } from '../../core/text/utf8.js';
 import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import type { Job } from '../records/job.js';
+import { requireAppended } from './appended-files.js';
 import { directoriesOf } from './conflicts.js';
 import type { DecisionContext } from './context.js';
 import { OwnKeys, type OutputKeys } from './output-keys.js';
@@ -15,6 +16,7 @@ import type { Overwritten } from './overwrites.js';
  * Finishes a comparison that has seen all deletions. It checks the overwritten files, the layout of the kept
  * files, and whether a file that the job has read is gone.
  *
+ * @returns warnings.
  * @throws CommitterError STALE_READ
  */
 export async function finishComparison(
@@ -23,17 +25,19 @@ export async function finishComparison(
   keys: OutputKeys,
   comparison: ReadComparison,
   overwritten: Overwritten,
-): Promise<void> {
+): Promise<string[]> {
   for (const [uri, object] of overwritten) comparison.checkOverwrite({ ...parseUri(uri, 'uri'), ...object });
   if (comparison.kept > 0) comparison.checkLayout(await dataDirectories(job, keys));
+  const warnings = await requireAppended(ctx, job, comparison);
   const unmet = [...comparison.unmet()];
-  if (unmet.length === 0) return;
+  if (unmet.length === 0) return warnings;
   const wouldDelete = await deletionTest(job, keys);
   const own = new OwnKeys(keys);
   for (const file of unmet.sort((a, b) => compareUtf8(a.key, b.key))) {
     if ((wouldDelete(file) && ctx.roots.mayUse(file, job.record.principal)) || (await own.has(file)))
       throw missingFile(file);
   }
+  return warnings;
 }
 
 /** Returns the keys of the directories that get the job's data files. */

@@ -237,7 +237,7 @@ export async function judge(
   if (isHidden) refuseFileAtDestination(job, conflicts.deletions, found);
   refuseOverlappingRun(job, found, winners.sets.added);
   refuseOverwrites(job, [...found.keys()].sort());
-  if (comparison !== undefined) await finishComparison(ctx, job, keys, comparison, found);
+  const ofReads = comparison === undefined ? [] : await finishComparison(ctx, job, keys, comparison, found);
   refuseTakenNames(job, found, readFiles?.freePaths ?? []);
   const partitions = await judgePartitions(job, keys, conflicts.rows);
   const deletions = withoutKeptDirectories(conflicts.deletions, comparison?.keptIn ?? []);
@@ -263,7 +263,7 @@ export async function judge(
       ...(kept > 0 && { kept }),
       ...(partitions.emptied > 0 && { emptiedPartitions: partitions.emptied }),
     },
-    warnings: [...spellings, ...partitions.warnings, ...warnings],
+    warnings: [...spellings, ...ofReads, ...partitions.warnings, ...warnings],
   };
 }
 

@@ -1,6 +1,6 @@
 import { CommitterError } from '../errors.js';
 import { joinKey, parseUri } from '../uri.js';
-import { ReadFiles, type ReadExtent, type ReadFile } from './read-files.js';
+import { ReadFiles, type OnlyCopy, type ReadExtent, type ReadFile } from './read-files.js';
 
 /** A million files in 100,000 directories. */
 export const maxReadEntries = 1_100_000;
@@ -23,6 +23,7 @@ export class NamedReads {
     private readonly destination: string,
     private readonly count: number,
     keepsNewFiles: boolean,
+    onlyCopy: OnlyCopy,
   ) {
     if (count > maxReadEntries) {
       throw new CommitterError(
@@ -30,7 +31,7 @@ export class NamedReads {
         `a commit can name at most ${maxReadEntries} files and directories that its job has read; got ${count}. Nothing was committed. Rewrite fewer partitions in one job`,
       );
     }
-    this.files = new ReadFiles(keepsNewFiles);
+    this.files = new ReadFiles(keepsNewFiles, onlyCopy);
   }
 
   add(directories: readonly ReadDirectoryRef[], freePaths: readonly string[] = []): void {

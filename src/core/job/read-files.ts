@@ -1,6 +1,7 @@
 import { isDataFile } from '../destination/data-objects.js';
 import { partitionColumnsOf } from '../destination/partitions.js';
 import { CommitterError } from '../errors.js';
+import type { PastJob } from '../history/record.js';
 import { sameEtag } from '../records/etag.js';
 import { printable } from '../text/printable.js';
 import { formatUri, isSameBucket, joinKey, parentKey, quote, type StoreUri } from '../uri.js';
@@ -22,7 +23,11 @@ export interface ReadFile {
 export interface CurrentFile extends StoreUri {
   readonly sizeBytes: number;
   readonly etag: string;
+  readonly lastModifiedMs?: number | undefined;
 }
+
+/** Whether the job has the rows of files that it has read, and that are gone now. It does not name those. */
+export type OnlyCopy = 'no' | 'perhaps' | 'yes';
 
 interface ReadDirectory {
   readonly uri: StoreUri;
@@ -41,7 +46,10 @@ export class ReadFiles {
   /** The partition columns of the directories in which the job has read rows. */
   readonly #layouts = new Set<string>();
 
-  constructor(readonly keepsNewFiles: boolean) {}
+  constructor(
+    readonly keepsNewFiles: boolean,
+    readonly onlyCopy: OnlyCopy = 'no',
+  ) {}
 
   get size(): number {
     return this.#sizes.length;
@@ -105,8 +113,13 @@ export class ReadFiles {
  * | a file has appeared | STALE_READ | the file stays, if the job has read a file beside it |
  *
  * A file that stays must also have the partition columns of the job's own files. See {@link checkLayout}.
+ *
+ * A refusal must not destroy the only copy of any rows. A job that holds one keeps each file that has
+ * appeared, unless another rewrite has published it.
  */
 export class ReadComparison {
+  /** The files that stay because the job holds the only copy. The caller must look for their writers. */
+  readonly presumedAppended: CurrentFile[] = [];
   /** Maps each directory that keeps files to one of those files. */
   readonly #keptIn = new Map<string, StoreUri>();
   #kept = 0;
@@ -135,11 +148,13 @@ export class ReadComparison {
     const isNew = this.#isNew(file);
     if (!isNew && !this.#mayStillGetRows(file)) return true;
     const parent = { ...file, key: parentKey(file.key) };
-    if (!this.reads.keepsNewFiles) throw stale(file, 'has appeared', 'delete rows that the job has not read');
+    const entry = this.reads.nearest(parent);
+    if (this.reads.onlyCopy !== 'no') this.presumedAppended.push(file);
+    else if (!this.reads.keepsNewFiles)
+      throw stale(file, 'has appeared', 'delete rows that the job has not read');
     // Without a file in common, a second run of this job would not notice the first, and both outputs would
     // stay.
-    const entry = this.reads.nearest(parent);
-    if (isNew && (entry?.uri.key !== parent.key || entry.files.size === 0))
+    else if (isNew && (entry?.uri.key !== parent.key || entry.files.size === 0))
       throw cannotKeep(file, 'the job has read no file in its directory');
     this.#keptIn.set(formatUri(parent), file);
     this.#kept++;
@@ -155,7 +170,7 @@ export class ReadComparison {
    */
   checkLayout(written: Iterable<string>): void {
     const layouts = new Set([...written].map(partitionColumnsOf));
-    for (const file of layouts.size === 0 ? [] : this.#keptIn.values()) {
+    for (const file of layouts.size === 0 || this.reads.holdsOnlyCopy ? [] : this.#keptIn.values()) {
       if (!layouts.has(partitionColumnsOf(parentKey(file.key))))
         throw cannotKeep(
           file,
@@ -220,6 +235,15 @@ function wouldBeRead({ uri, extent }: ReadDirectory, { key }: StoreUri): boolean
 function cannotKeep(file: StoreUri, cause: string): CommitterError {
   const harm = `delete rows that the job has not read. That file cannot be kept, because ${cause}`;
   return stale(file, 'has appeared', harm);
+}
+
+/** Whether a job's files have only new rows. One that refills a truncated table may have the old ones. */
+export function appendsOnly({ mode, followsDeletion }: PastJob): boolean {
+  return (mode === 'append' || mode === 'error-if-exists') && followsDeletion !== true;
+}
+
+export function notAppended(file: StoreUri): CommitterError {
+  return cannotKeep(file, "it was not appended, so it may have the job's own rows");
 }
 
 export function missingFile(file: StoreUri): CommitterError {

@@ -58,6 +58,61 @@ async function expectStale(job: TestJob, commit: Promise<unknown>, message: RegE
   expect(job.openUploads()).toEqual([]);
 }
 
+describe('a job that holds the only copy of its rows', () => {
+  const onlyCopy = { holdsOnlyCopy: true };
+  const publish = async (name: string, options: wire.JobOptions, origin: wire.JobOrigin = {}) => {
+    const { commit } = await prepare({ [name]: 'new' }, options);
+    await commit([], { commit: { origin } });
+  };
+
+  it('keeps what appends have published, in any directory', async () => {
+    await publish('p=1/first', { conflictMode: 'CONFLICT_MODE_FAIL' });
+    await publish('second', {});
+    const { commit, names } = await prepare({ 'p=2/c': 'new' });
+    const answer = await commit([read('', 'TREE')], onlyCopy);
+    expect(names()).toEqual(['p=1/first', 'p=2/c', 'second']);
+    expect(answer.warnings).toEqual([expect.stringMatching(/only copy.*\(2\)/)]);
+  });
+
+  it.each([
+    ['an overwrite', () => publish('b', dynamic)],
+    ['the refill of a truncated table', () => publish('b', {}, { followsDeletion: true })],
+    ['an append over an old file', () => put({ b: 'old' }).then(() => publish('b', {}))],
+  ])('is refused beside a file of %s, which may have the same rows', async (_writer, write) => {
+    await write();
+    await publish('a', {});
+    const { job, commit } = await prepare({ c: 'new' });
+    await expectStale(job, commit([read('', 'TREE')], onlyCopy), /b has appeared.*not appended/);
+  });
+
+  it("keeps another program's file, and says that it may double rows", async () => {
+    await put({ b: 'new' });
+    const { commit, names } = await prepare({ c: 'new' });
+    const answer = await commit([read('', 'TREE')], onlyCopy);
+    expect(names()).toEqual(['b', 'c']);
+    expect(answer.warnings).toEqual([expect.stringMatching(/only copy.*\/b\..*twice/)]);
+  });
+
+  it("is refused beside another program's file if its reads are only presumed", async () => {
+    await put({ b: 'new' });
+    const { job, commit } = await prepare({ c: 'new' });
+    const presumed = { ...onlyCopy, readsArePresumed: true };
+    await expectStale(job, commit([read('', 'TREE')], presumed), /b has appeared.*not appended/);
+  });
+
+  it.each(['list', 'get'])('is not aborted if a %s of the history fails', async (failing) => {
+    await publish('a', {});
+    const { commit, names } = await prepare({ c: 'new' });
+    daemon.faults.watch((call) =>
+      call.op === failing && call.key.includes('~history/') ? { fail: 'before' } : undefined,
+    );
+    await expectError(commit([read('', 'TREE')], onlyCopy), 'STORE_UNAVAILABLE');
+    daemon.faults.watch(() => undefined);
+    await commit([read('', 'TREE')], onlyCopy);
+    expect(names()).toEqual(['a', 'c']);
+  });
+});
+
 describe.each([false, true])('with keep_new_files %s', (keepNewFiles) => {
   it('replaces what the job has read if nothing has changed', async () => {
     await put({ a: 'old', b: 'old' });

@@ -133,7 +133,7 @@ export class TestJob {
     const commit = { job: this.ref, namesAttempts: true, pendingsetCount: attempts.length };
     const readCount = directories.reduce((sum, { files = [] }) => sum + 1 + files.length, 0);
     return [
-      { header: { commit, readCount, ...header } },
+      { header: { readCount, ...header, commit: { ...commit, ...header.commit } } },
       { batch: { attempts: attempts.map(({ ref }) => ref) } },
       ...directories.map((directory) => ({ reads: { directories: [directory] } })),
     ];

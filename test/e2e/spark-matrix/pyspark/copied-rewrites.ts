@@ -68,11 +68,16 @@ export function copiedRewrites(notebook: Notebook, table: () => string): void {
     await expect(notebook.run('static(frame, t)')).rejects.toThrow('p=1/a.csv');
   });
 
+  it("the session's own append fails the overwrite from a copy", async () => {
+    await notebook.run('frame = copied(spark.table(t)); spark.sql(f"insert into {t} values (5, 1), (7, 7)")');
+    await expect(notebook.run('static(frame, t)')).rejects.toThrow(/has appeared.*copy again/);
+    expect(await notebook.ids(table())).toEqual([0, 1, 5, 7]);
+  });
+
   it.each([
     ['deleted the table', 'remove(t)'],
     ['deleted one file', 'remove(t + "/p=1/a.csv")'],
     ['dropped the table', 'spark.sql(f"drop table {t}")'],
-    ['appended to the table', 'spark.sql(f"insert into {t} values (5, 1), (7, 7)")'],
     ['written the copy back before', 'static(frame, t)'],
   ])('a session may write its copy back after it has %s', async (_subject, change) => {
     await notebook.run(`frame = copied(spark.table(t)); ${change}; static(frame, t)`);

@@ -141,6 +141,25 @@ def state_in_the_driver(t: str, path: str) -> DataFrame:
 
 
 @program
+def rewrite_through_rdd(t: str, path: str) -> DataFrame:
+    by_day(sales()).parquet(path)
+    for _ in range(2):
+        table = spark.read.parquet(path)
+        by_day(table.rdd.map(lambda row: (row.id, row.amount + 1, row.day)).toDF(table.schema)).parquet(path)
+    return spark.read.parquet(path)
+
+
+@program
+def rewrite_in_the_driver(t: str, path: str) -> DataFrame:
+    table = sql(t, HIVE_DAILY)
+    rows = table.collect()
+    for first in (1, 2):
+        kept = [row for row in rows if row.id >= first]
+        spark.createDataFrame(kept, table.schema).write.insertInto(t, overwrite=True)
+    return spark.table(t)
+
+
+@program
 def incremental_load(t: str, path: str) -> DataFrame:
     newer = f"select id, amount + 1, day from sales where day >= (select max(day) from {t})"
     return sql(t, DAILY, DYNAMIC, f"insert overwrite {t} {newer}")

@@ -90,6 +90,12 @@ const refused: Race[] = [
   ],
   ['pathGlobFilter', `static(${reader}.option("pathGlobFilter", "*.csv").csv(uri(t)), t)`, 'p=1/late.csv'],
   ['a filter on _metadata', `static(parts(t).where("_metadata.file_size > 0"), t)`, 'p=1/late.csv'],
+  ['rows in the driver', 'static(spark.createDataFrame(parts(t).collect()), t)', 'p=1/late.csv'],
+  [
+    'an RDD of its files',
+    'static(spark.sparkContext.textFile(uri(t) + "/*/*.csv").map(lambda id: (id, 1)).toDF("id string, p int"), t)',
+    'p=7/late.csv',
+  ],
   ['a new partition of a compaction', 'static(parts(t), t, KEEP)', 'p=7/late.csv'],
 ];
 
@@ -108,7 +114,7 @@ const replaced: Race[] = [
     incremental('p >= (select m from c)', 'with c as (select max(p) m from v)'),
     'p=1/late.csv',
   ],
-  ['rows in the driver', 'static(spark.createDataFrame(parts(t).collect()), t)', 'p=1/late.csv'],
+  ['a sample in the driver', 'static(spark.createDataFrame(parts(t).take(9)), t)', 'p=1/late.csv'],
 ];
 
 describe.each(pipVersions())('PySpark %s', (_name, version) => {

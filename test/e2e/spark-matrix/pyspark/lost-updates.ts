@@ -107,6 +107,9 @@ export function lostUpdates(notebook: Notebook): void {
     ],
     ['a checkpoint', 'parts(t).localCheckpoint()'],
     ['a glob', 'globbed(t, "p=*/*.csv")'],
+    ['two globs', `spark.read.schema("id long, p int").option("basePath", uri(t)).csv([uri(t) + "/p=0/*", uri(t) + "/p=1/*"])`],
+    ['an RDD in Python', 'parts(t).rdd.map(tuple).repartition(2).toDF("id long, p int")'],
+    ['pandas', 'spark.createDataFrame(parts(t).toPandas())'],
   ])('a rewrite through %s fails instead of deleting an append, and its rerun succeeds', async (_, read) => {
     await notebook.append(t, twoPartitions);
     await notebook.run(`named(t); frame = ${read}`);
@@ -115,6 +118,14 @@ export function lostUpdates(notebook: Notebook): void {
     await notebook.run(`static(${read}, t)`);
     expect(await notebook.ids(t)).toEqual([0, 1, 99]);
     expect(await uncheckedWarnings(notebook, t)).toEqual([]);
+  });
+
+  it('the only copy of a deleted table is published beside an append', async () => {
+    await notebook.append(t, twoPartitions);
+    await notebook.run('frame = parts(t).localCheckpoint(); remove(t)');
+    await notebook.append(t, { 'p=1/late.csv': [99] });
+    await notebook.run('static(frame, t)');
+    expect(await notebook.ids(t)).toEqual([0, 1, 99]);
   });
 
   it('an append fails the overwrite from a copy while that is writing', async () => {
@@ -147,9 +158,9 @@ export function lostUpdates(notebook: Notebook): void {
     expect(await uncheckedWarnings(notebook, t)).toEqual([]);
   });
 
-  it('an overwrite of single files warns, and the advice turns that off for insertInto', async () => {
+  it('an overwrite of a single file warns, and the advice turns that off for insertInto', async () => {
     await notebook.append(t, twoPartitions);
-    const files = 'spark.read.schema("id long").csv(parts(t).inputFiles())';
+    const files = 'spark.read.schema("id long").csv(min(parts(t).inputFiles()))';
     const write = `${files}.selectExpr("id", "1 p").write.insertInto(t, overwrite=True)`;
     await notebook.run(`named(t); ${write}`);
     const warnings = await uncheckedWarnings(notebook, t);
@@ -157,7 +168,7 @@ export function lostUpdates(notebook: Notebook): void {
     const [, set = '', key = ''] = /run (SET (\S+)=false) before/.exec(warnings[0]!) ?? [];
     await notebook.run(`spark.sql("${set}"); ${write}; spark.sql("RESET ${key}")`);
     expect(await uncheckedWarnings(notebook, t)).toEqual(warnings);
-    expect(await notebook.ids(t)).toEqual([0, 1]);
+    expect(await notebook.ids(t)).toEqual([0]);
   });
 
   it("another session's append fails the overwrite", async () => {

@@ -19,7 +19,7 @@ export function uncheckedOverwrites(notebook: Notebook, version: PipSparkVersion
   it.each([
     [
       'an RDD of its files',
-      'overwrite(spark.sparkContext.textFile(uri(t) + "/*/*.csv").map(lambda id: (id,)).toDF("id string"), t)',
+      'overwrite(spark.sparkContext.wholeTextFiles(uri(t) + "/*/*.csv").map(lambda file: file[1:]).toDF("id string"), t)',
     ],
     ['the committer classes', `frame = parts(t).localCheckpoint(); ${useCommitters}; static(frame, t)`],
   ])('a rewrite that the jar cannot check is logged once, at INFO: %s', async (_subject, write) => {

@@ -8,6 +8,8 @@ export interface CommitJobWithReadsHeader {
   'readCount'?: (number | string | Long);
   'keepNewFiles'?: (boolean);
   'listPaths'?: (boolean);
+  'holdsOnlyCopy'?: (boolean);
+  'readsArePresumed'?: (boolean);
 }
 
 export interface CommitJobWithReadsHeader__Output {
@@ -15,4 +17,6 @@ export interface CommitJobWithReadsHeader__Output {
   'readCount': (string);
   'keepNewFiles': (boolean);
   'listPaths': (boolean);
+  'holdsOnlyCopy': (boolean);
+  'readsArePresumed': (boolean);
 }

@@ -15,12 +15,18 @@ public final class NamedReads {
 
   private final List<ReadDirectories> batches = new ArrayList<>();
   private final boolean keepsNewFiles;
+  private final OnlyCopy onlyCopy;
   private final long files;
   private final long count;
 
-  /** Splits the directories that are too large for one message. */
   public NamedReads(List<ReadDirectory> directories, boolean keepsNewFiles) {
+    this(directories, keepsNewFiles, OnlyCopy.NO);
+  }
+
+  /** Splits the directories that are too large for one message. */
+  public NamedReads(List<ReadDirectory> directories, boolean keepsNewFiles, OnlyCopy onlyCopy) {
     this.keepsNewFiles = keepsNewFiles;
+    this.onlyCopy = onlyCopy;
     List<ReadDirectory> entries = new ArrayList<>();
     for (ReadDirectory directory : directories) {
       ReadDirectory empty = directory.toBuilder().clearFiles().build();
@@ -37,6 +43,10 @@ public final class NamedReads {
 
   public boolean keepsNewFiles() {
     return keepsNewFiles;
+  }
+
+  OnlyCopy onlyCopy() {
+    return onlyCopy;
   }
 
   public long files() {

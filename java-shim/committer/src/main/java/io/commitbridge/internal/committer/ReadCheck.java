@@ -88,6 +88,7 @@ public final class ReadCheck {
   /** Returns what the log line of the commit says about the check. */
   String describe(long keptFiles) {
     return checked == null ? ""
-        : " checked=" + checked.files() + (checked.keepsNewFiles() ? " kept=" + keptFiles : "");
+        : " checked=" + checked.files()
+            + (checked.keepsNewFiles() || keptFiles > 0 ? " kept=" + keptFiles : "");
   }
 }

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.internal.engine.Place;
-import io.commitbridge.internal.spark.rewrites.Copies.Copy;
 import io.commitbridge.testing.SharedSpark;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.hadoop.fs.Path;
@@ -29,18 +27,18 @@ class CopiesTest {
     Dataset<Row> frame = session.read().text(directory + "/t");
     frame.collectAsList();
     ExecutedScan executed = QueryScans.of(frame.queryExecution().executedPlan()).get(0);
-    return new EarlierScan(executed, executed.scope().get());
+    return new EarlierScan(executed, executed.scope(session).get());
   }
 
   private Set<Copy> add(String path, Set<Copy> inputs) {
-    Copy copy =
-        new Copy(null, Place.of(new Path(path)), null, Collections.singletonList(scan), inputs);
+    Copy copy = new Copy(null, Collections.singletonList(scan), inputs);
+    copy.place = Place.of(new Path(path));
     copies.add(copy, null);
     return Collections.singleton(copy);
   }
 
   private int scansBehind(Set<Copy> input) {
-    return copies.scansBehind(input, TABLE, any -> false).stream().mapToInt(List::size).sum();
+    return copies.chainOf(input, TABLE).stream().mapToInt(copy -> copy.scans.size()).sum();
   }
 
   @Test

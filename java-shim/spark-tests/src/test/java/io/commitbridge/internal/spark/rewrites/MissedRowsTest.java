@@ -4,42 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.commitbridge.testing.OnTable;
 import java.io.IOException;
 import java.util.List;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.types.StructType;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An overwrite fails if it would delete rows that its input has missed, and only then. */
-class MissedRowsTest extends OnTable {
+class MissedRowsTest extends RewriteScene {
   private static final String KEEP = "commitbridge.keep-new-files";
-  private static final StructType SCHEMA = StructType.fromDDL(COLUMNS);
-
-  @BeforeEach
-  void fill() throws IOException {
-    put("p=1/a.csv", 1);
-    put("p=2/a.csv", 2);
-  }
-
-  /** Reads the table, and passes its rows on in one of several ways. */
-  private Dataset<Row> through(String way, Dataset<Row> rows) {
-    return switch (way) {
-      case "scan" -> rows;
-      case "checkpoint" -> rows.localCheckpoint();
-      case "files" -> {
-        rows.write().mode("overwrite").json(path + "-copy");
-        yield spark.read().schema(SCHEMA).json(path + "-copy");
-      }
-      default -> throw new IllegalArgumentException(way);
-    };
-  }
 
   @ParameterizedTest
   @CsvSource({"scan, p=03", "files, p=03", "scan, p=+3"})

@@ -46,6 +46,11 @@ public final class History {
         .filter(job -> job.endMs <= startMs || job.queryId == queryId).collect(Collectors.toList());
   }
 
+  /** Whether a job of this driver has that ID, and had ended by that time. */
+  public synchronized boolean hasEndedBy(String id, long ms) {
+    return jobs.stream().anyMatch(job -> id.equals(job.id) && job.endMs <= ms);
+  }
+
   /** Returns the uses of the keys that are a setting of this session or context. */
   public Set<String> keyUsesOf(Object owner) {
     return usedKeys.computeIfAbsent(owner, any -> ConcurrentHashMap.newKeySet());

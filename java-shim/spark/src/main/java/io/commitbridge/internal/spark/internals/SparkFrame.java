@@ -2,6 +2,7 @@ package io.commitbridge.internal.spark.internals;
 
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.apache.spark.rdd.RDD;
 
 /**
  * The methods that the jar looks for on the call stack, because no plan or event shows why Spark
@@ -12,6 +13,8 @@ public enum SparkFrame {
       "org.apache.spark.internal.io.SparkHadoopWriter write(RDD,HadoopWriteConfigUtil,ClassTag)"),
   INPUT_FILES(".*\\.Dataset", ".classic.Dataset|.Dataset inputFiles()"),
   CHECKPOINT(".*\\.Dataset", ".classic.Dataset|.Dataset checkpoint(boolean)"),
+  RDD(".*\\.Dataset", ".classic.Dataset|.Dataset rdd()"),
+  PYTHON_RDD(".*\\.Dataset", ".classic.Dataset|.Dataset javaToPython()"),
   CACHE(".*\\.InMemoryRelation\\$",
       ".execution.columnar.InMemoryRelation$ apply(CachedRDDBuilder,QueryExecution)"),
   CREATE_VIEW(".*\\.CreateTempViewUsing",

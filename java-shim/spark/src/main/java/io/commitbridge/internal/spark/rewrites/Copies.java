@@ -9,60 +9,38 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
-import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.SparkSession;
 
 /**
- * Remembers the scans from which a session's writes and checkpoints were made. An overwrite that
- * reads such a copy has missed what those scans have missed. See docs/design/rewrites.md#copies.
+ * Remembers the scans from which a session's copies were made. An overwrite that reads such a copy
+ * has missed what those scans have missed. See docs/design/rewrites.md#copies.
  */
 final class Copies {
+  /** Queries are more frequent than writes, and must not displace their copies. */
+  private static final int MAX_RETURNED = 200;
+
   private final long maxBytes;
   /** From the latest to the oldest. */
   private final Deque<Copy> all = new ArrayDeque<>();
   private final Map<String, Copy> byId = new HashMap<>();
   private final Map<Object, Copy> byRdd = new MapMaker().weakKeys().makeMap();
+  private final ForgottenCopies forgotten = new ForgottenCopies();
+  /** The collected rows that have caused a refusal. */
+  private final Set<Copy> refused = new HashSet<>();
   private long bytes;
-
-  /** The output of one write or checkpoint. */
-  static final class Copy {
-    private final WriteAuthor author;
-    /** Null for a checkpoint. */
-    private final Place place;
-    /** The UUID in the names of its files, or null. */
-    private final String id;
-    private List<EarlierScan> scans;
-    /** The copies that its query has read. */
-    private Collection<Copy> inputs;
-
-    Copy(WriteAuthor author, Place place, String id, List<EarlierScan> scans,
-        Collection<Copy> inputs) {
-      this.author = author;
-      this.place = place;
-      this.id = id;
-      this.scans = scans;
-      this.inputs = inputs;
-    }
-
-    private long bytes() {
-      return 1_000 + 50L * inputs.size() + scans.stream().mapToLong(EarlierScan::bytes).sum();
-    }
-
-    /** A subdirectory that is no partition, such as {@code tmp}, is no part of the table. */
-    private boolean isPartOf(Place destination) {
-      return place != null && (destination.isWithin(place)
-          || place.isWithin(destination) && place.below(destination).split("/")[0].contains("="));
-    }
-  }
+  private long added;
+  private int returned;
 
   Copies(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -72,36 +50,62 @@ final class Copies {
     return SessionMemory.of(session).part(Copies.class, () -> new Copies(32 << 20));
   }
 
-  /** Adds a copy, and forgets the oldest ones if needed. The RDD is null for a write. */
+  /** Adds a copy, and forgets the oldest ones if needed. The RDD is that of a checkpoint. */
   synchronized void add(Copy copy, Object rdd) {
+    copy.number = ++added;
     all.addFirst(copy);
     bytes += copy.bytes();
     if (rdd != null) {
       byRdd.put(rdd, copy);
     } else if (copy.id != null) {
       byId.put(copy.id, copy);
+    } else if (copy.isReturned() && ++returned > MAX_RETURNED) {
+      forget(all.stream().filter(Copy::isReturned).reduce((later, earlier) -> earlier).get());
     }
     while (bytes > maxBytes && all.size() > 1) {
-      Copy oldest = all.removeLast();
-      bytes -= oldest.bytes();
-      byId.remove(oldest.id);
-      // Later copies may still refer to it.
-      oldest.scans = Collections.emptyList();
-      oldest.inputs = Collections.emptyList();
+      forget(all.getLast());
     }
   }
 
-  /** Returns the author's copies that each input of a query reads, with that input's files. */
-  synchronized Map<Set<Copy>, List<FileStatus>> readBy(
-      List<ExecutedScan> scans, List<RDD<?>> rdds, WriteAuthor author) {
+  private void forget(Copy copy) {
+    remove(copy);
+    forgotten.add(copy);
+  }
+
+  private void remove(Copy copy) {
+    if (all.removeLastOccurrence(copy)) {
+      bytes -= copy.bytes();
+      returned -= copy.isReturned() ? 1 : 0;
+      byId.remove(copy.id);
+    }
+    refused.remove(copy);
+  }
+
+  /**
+   * Returns the author's copies that each input of a query reads, with that input's files.
+   *
+   * @param columns the columns of the query's result and of its local data, if it has any
+   */
+  synchronized Map<Set<Copy>, List<FileStatus>> readBy(List<ExecutedScan> scans, RddLineage rdds,
+      Collection<Set<String>> columns, WriteAuthor author) {
     Map<Set<Copy>, List<FileStatus>> inputs = new HashMap<>();
     for (ExecutedScan scan : scans) {
       List<FileStatus> files = scan.files.orElse(Collections.emptyList());
       inputs.computeIfAbsent(ofFiles(scan.places, files, author), any -> new ArrayList<>())
           .addAll(files);
     }
-    rdds.stream().map(byRdd::get).filter(copy -> copy != null && copy.author.isSameAs(author))
-        .forEach(copy -> inputs.put(Collections.singleton(copy), Collections.emptyList()));
+    List<Copy> ofRdds = new ArrayList<>();
+    rdds.all.stream().map(byRdd::get).filter(copy -> copy != null && copy.author.isSameAs(author))
+        .forEach(ofRdds::add);
+    rdds.queries.forEach(query -> ofQuery(query, author).ifPresent(ofRdds::add));
+    rdds.hadoopScans.forEach((scan, files) -> {
+      Copy copy = new Copy(author, Collections.singletonList(scan),
+          ofFiles(new Places(Collections.emptyList()), files, author));
+      copy.number = ++added;
+      ofRdds.add(copy);
+    });
+    ofRdds.forEach(copy -> inputs.putIfAbsent(Collections.singleton(copy), new ArrayList<>()));
+    inputs.putIfAbsent(collected(columns, author), new ArrayList<>());
     inputs.keySet().removeIf(Set::isEmpty);
     return inputs;
   }
@@ -111,35 +115,74 @@ final class Copies {
    * program has moved those files. Without such names, the latest write to that place counts.
    */
   private Set<Copy> ofFiles(Places roots, List<FileStatus> files, WriteAuthor author) {
-    Set<Copy> named = files.stream().map(FinishedJob::idIn).map(byId::get)
-        .filter(copy -> copy != null && copy.author.isSameAs(author)).collect(Collectors.toSet());
-    return !named.isEmpty() ? named : all.stream()
-        .filter(copy -> copy.place != null && copy.author.isSameAs(author)
-            && roots.all().stream().anyMatch(copy.place::overlaps))
-        .findFirst().filter(copy -> copy.id == null || files.isEmpty())
-        .map(Collections::singleton).orElse(named);
+    Set<Copy> named = new HashSet<>();
+    for (String id : files.stream().map(FinishedJob::idIn).collect(Collectors.toSet())) {
+      if (byId.containsKey(id) ? byId.get(id).author.isSameAs(author) : forgotten.mayHave(id)) {
+        named.add(byId.getOrDefault(id, forgotten.copy));
+      }
+    }
+    if (!named.isEmpty()) {
+      return named;
+    }
+    Optional<Copy> latest = all.stream().filter(copy -> copy.place != null
+        && copy.author.isSameAs(author) && roots.all().stream().anyMatch(copy.place::overlaps))
+        .findFirst();
+    return !latest.isPresent() && roots.all().stream().anyMatch(forgotten::mayHave)
+        ? Collections.singleton(forgotten.copy)
+        : latest.filter(copy -> copy.id == null || files.isEmpty()).map(Collections::singleton)
+            .orElse(named);
+  }
+
+  /** Spark makes the RDD of a query right after it has planned that query. */
+  private Optional<Copy> ofQuery(RddLineage.Query query, WriteAuthor author) {
+    Optional<Copy> found = all.stream().filter(copy -> copy.rddId < query.rddId
+        && copy.author.isSameAs(author) && copy.explains(query.firstFile)).findFirst();
+    return found.isPresent() || !forgotten.mayHaveRdd() ? found : Optional.of(forgotten.copy);
+  }
+
+  private Set<Copy> collected(Collection<Set<String>> columns, WriteAuthor author) {
+    Set<Copy> found = all.stream().filter(copy -> copy.columns != null
+        && columns.contains(copy.columns) && copy.author.isSameAs(author))
+        .collect(Collectors.toSet());
+    if (columns.stream().anyMatch(forgotten::mayHave)) {
+      found.add(forgotten.copy);
+    }
+    return found;
   }
 
   /**
-   * Returns the scans behind one input, with a list for each copy, from the latest to the oldest.
-   * An earlier write to the destination is the table itself, and no copy of it.
-   *
-   * @param hasSetAside whether the scan of such a write has copied rows to another partition
+   * Returns the copies behind one input, from the latest to the oldest. An earlier write to the
+   * destination is the table itself, so the chain ends there.
    */
-  synchronized List<List<EarlierScan>> scansBehind(
-      Set<Copy> input, Place destination, Predicate<EarlierScan> hasSetAside) {
-    Set<Copy> found = new HashSet<>();
-    Deque<Copy> pending = new ArrayDeque<>(input);
-    while (!pending.isEmpty()) {
-      Copy copy = pending.pop();
-      if (!copy.isPartOf(destination) && found.add(copy)) {
-        pending.addAll(copy.inputs);
+  synchronized List<Copy> chainOf(Set<Copy> input, Place destination) {
+    Set<Copy> found = Copy.behind(input, copy -> !copy.isPartOf(destination));
+    found.addAll(input);
+    return found.stream().sorted(Comparator.comparingLong(copy -> -copy.number))
+        .collect(Collectors.toList());
+  }
+
+  synchronized List<EarlierScan> scansOf(Copy copy, Place destination) {
+    return copy == forgotten.copy ? forgotten.scansOf(destination) : copy.scans;
+  }
+
+  /** Whether a write of this session has read nothing but these sources. */
+  synchronized boolean isMadeFrom(FinishedJob write, Set<Integer> sources) {
+    return byId.containsKey(write.id) && sources.containsAll(byId.get(write.id).sources);
+  }
+
+  /** Lets the next read of their tables end the refusal that these collected rows have caused. */
+  synchronized void awaitRead(Collection<Copy> collected) {
+    refused.addAll(collected);
+  }
+
+  /** Call this for each query. */
+  synchronized void noteRead(Supplier<Places> roots) {
+    for (Copy copy : new ArrayList<>(refused)) {
+      if (roots.get().all().stream().anyMatch(it -> copy.roots.stream().anyMatch(it::overlaps))) {
+        remove(copy);
+        copy.scans = Collections.emptyList();
+        copy.inputs = Collections.emptyList();
       }
     }
-    found.addAll(input);
-    return all.stream().filter(found::contains)
-        .map(copy -> !copy.isPartOf(destination) ? copy.scans
-            : copy.scans.stream().filter(hasSetAside).collect(Collectors.toList()))
-        .collect(Collectors.toList());
   }
 }

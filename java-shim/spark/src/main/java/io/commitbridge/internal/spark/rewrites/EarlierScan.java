@@ -5,39 +5,82 @@ import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.history.FinishedJob;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 
 /** What a session keeps of a scan that has gone into a copy: eight bytes for each file. */
 final class EarlierScan {
   final ScanScope scope;
+  /** The directories in which it has found rows. */
+  final Set<Place> withFiles;
+  final long newestMs;
+  /** Null if the scan has been forgotten. Each file that is not newer then counts as seen. */
   private final long[] hashes;
-  private final long newestMs;
+  private final boolean hasLengths;
+
+  private EarlierScan(ScanScope scope, List<FileStatus> read, List<FileStatus> skipped,
+      boolean hasLengths) {
+    this.scope = scope;
+    this.hasLengths = hasLengths;
+    withFiles = read.stream().filter(DirectoryReads::mayHaveRows).map(Place::around)
+        .collect(Collectors.toSet());
+    List<FileStatus> files = new ArrayList<>(read);
+    files.addAll(skipped);
+    hashes = files.stream().mapToLong(this::hashOf).sorted().toArray();
+    newestMs = files.stream().mapToLong(FileStatus::getModificationTime).max().orElse(0);
+  }
 
   EarlierScan(ExecutedScan scan, ScanScope scope) {
+    this(scope, scan.files.get(), scan.skippedFiles(scope.filter), true);
+  }
+
+  /** Stands for a forgotten scan. */
+  EarlierScan(ScanScope scope, long newestMs) {
     this.scope = scope;
-    List<FileStatus> files = new ArrayList<>(scan.files.get());
-    files.addAll(scan.skippedFiles(scope.filter));
-    hashes = files.stream().mapToLong(EarlierScan::hashOf).sorted().toArray();
-    newestMs = files.stream().mapToLong(FileStatus::getModificationTime).max().orElse(0);
+    this.newestMs = newestMs;
+    withFiles = Collections.emptySet();
+    hashes = null;
+    hasLengths = false;
+  }
+
+  /** Describes a scan that shows only the paths of its files. */
+  static EarlierScan ofNames(ScanScope scope, List<FileStatus> files) {
+    return new EarlierScan(scope, files, Collections.emptyList(), false);
+  }
+
+  boolean isForgotten() {
+    return hashes == null;
   }
 
   /** Whether the scan has listed this version of the file. */
   boolean hasSeen(FileStatus file) {
-    boolean isRewritten = QueryReads.hasComparableDates(Place.of(file.getPath()))
+    if (isForgotten()) {
+      return file.getModificationTime() <= newestMs;
+    }
+    boolean isRewritten = hasLengths && QueryReads.hasComparableDates(Place.of(file.getPath()))
         && file.getModificationTime() - newestMs >= OwnWrites.DATE_PRECISION_MS
         && FinishedJob.idIn(file).isEmpty();
     return !isRewritten && Arrays.binarySearch(hashes, hashOf(file)) >= 0;
   }
 
+  /** Whether a replaced directory has lost all files that the scan has read there. */
+  boolean hasLostDirectory(Places replaced, DirectoryReads present) {
+    return isForgotten() ? newestMs > 0 && present.files().noneMatch(this::hasSeen)
+        : withFiles.stream().filter(replaced::holds)
+            .anyMatch(place -> present.filesIn(place).values().stream().noneMatch(this::hasSeen));
+  }
+
   /** Estimates the memory of this object, most of which may be the definition of a table. */
   long bytes() {
     return 8_000L + 8L * hashes.length
-        + 400L * (scope.directories.size() + scope.spellings.size());
+        + 200L * (withFiles.size() + scope.directories.size() + 2L * scope.spellings.size());
   }
 
-  private static long hashOf(FileStatus file) {
-    return Hashing.farmHashFingerprint64()
-        .hashUnencodedChars(Place.of(file.getPath()) + "/" + file.getLen()).asLong();
+  private long hashOf(FileStatus file) {
+    return Hashing.farmHashFingerprint64().hashUnencodedChars(
+        Place.of(file.getPath()) + "/" + (hasLengths ? file.getLen() : 0)).asLong();
   }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
@@ -46,8 +47,9 @@ final class ExecutedScan {
   }
 
   /** Returns where the scan has looked, if that can be known. */
-  Optional<ScanScope> scope() {
-    return files.filter(any -> source.kind != Kind.OTHER).map(it -> new ScanScope(source, it));
+  Optional<ScanScope> scope(SparkSession session) {
+    return files.filter(any -> source.kind != Kind.OTHER)
+        .map(it -> new ScanScope(source, it, SeveralPaths.of(session).listedMs(source)));
   }
 
   /** Returns the files that the scan has listed in its partitions, but leaves out on purpose. */

@@ -144,7 +144,8 @@ public final class OverwriteCheck {
       Optional<List<ReadDirectory>> found = reads.of(replaced);
       if (found.isPresent()) {
         logUncheckedReads(replaced, !found.get().isEmpty());
-        return found.get().isEmpty() ? null : new NamedReads(found.get(), keepsNewFiles);
+        return found.get().isEmpty() ? null
+            : new NamedReads(found.get(), keepsNewFiles, reads.onlyCopy);
       }
       cause = "Spark did not run its own scan of the destination. A query accelerator may have"
           + " replaced that scan";
@@ -171,7 +172,7 @@ public final class OverwriteCheck {
     } else if (!namesReads && hasRead(destination, replaced)) {
       ReadCheck.inform(destination, "this application has read the destination, but the rows of"
           + " this write come neither from a scan of the replaced files nor from a copy of them");
-    } else if (!namesReads && reads.inputs.hasRddOfFiles()) {
+    } else if (!namesReads && reads.hasRddOfFiles()) {
       // Under another committer, such a write would delete its own input before it reads it.
       ReadCheck.inform(destination, "its query has an RDD, whose files may be in the destination");
     }
@@ -187,6 +188,7 @@ public final class OverwriteCheck {
     if (!keepsCache()) {
       reads.refresh();
     }
+    reads.copies.refused();
     return refusals.explain(message);
   }
 }

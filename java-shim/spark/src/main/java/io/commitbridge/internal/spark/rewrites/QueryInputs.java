@@ -1,35 +1,40 @@
 package io.commitbridge.internal.spark.rewrites;
 
 import io.commitbridge.internal.engine.Place;
+import io.commitbridge.internal.spark.history.WriteAuthor;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkMethod;
 import io.commitbridge.internal.spark.scans.PartitionFilter;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.spark.Dependency;
-import org.apache.spark.rdd.HadoopRDD;
-import org.apache.spark.rdd.NewHadoopRDD;
-import org.apache.spark.rdd.RDD;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationDef;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LeafNode;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.execution.ExternalRDD;
 import org.apache.spark.sql.execution.LogicalRDD;
 import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
 import org.apache.spark.sql.execution.columnar.InMemoryRelation;
+import org.apache.spark.sql.execution.command.DataWritingCommand;
 import scala.runtime.BoxedUnit;
 
 /** Tells from which scans and RDDs a query takes rows. */
@@ -71,38 +76,42 @@ final class QueryInputs {
     return scans;
   }
 
-  /** Returns the RDDs whose rows may reach the output. A checkpoint is one too. */
-  List<RDD<?>> rdds() {
-    return rddsOf(inputs);
+  /** Returns the session's copies that each input reads, with that input's files. */
+  Map<Set<Copy>, List<FileStatus>> copies(
+      SparkSession session, List<ExecutedScan> scans, Configuration conf) {
+    RddLineage rdds = new RddLineage(inputs, conf);
+    List<Set<String>> columns = inputs.stream()
+        .filter(node -> node instanceof LocalRelation || node instanceof LogicalRDD
+            && new RddLineage(Collections.singletonList(node), conf).hasLocalData())
+        .map(QueryInputs::columnsOf).collect(Collectors.toList());
+    if (!columns.isEmpty() || rdds.hasLocalData()) {
+      columns.add(columnsOf(query.analyzed()));
+    }
+    return Copies.of(session).readBy(scans, rdds, columns, WriteAuthor.of(session));
+  }
+
+  /** Returns the names of the columns that a query returns or writes, in any order and case. */
+  static Set<String> columnsOf(LogicalPlan plan) {
+    LogicalPlan rows =
+        plan instanceof DataWritingCommand ? ((DataWritingCommand) plan).query() : plan;
+    return Arrays.stream(rows.schema().fieldNames()).map(name -> name.toLowerCase(Locale.ROOT))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns a hash for each table, checkpoint or local data that gives rows to the query. */
+  Set<Integer> sources() {
+    return inputs.stream().filter(node -> node instanceof LeafNode)
+        .filter(node -> !(node instanceof CTERelationRef)).map(LogicalPlan::semanticHash)
+        .collect(Collectors.toSet());
   }
 
   boolean hasRdd() {
-    return !rddsOf(Plans.nodes(query.analyzed())).isEmpty();
+    return !RddLineage.rddsOf(Plans.nodes(query.analyzed())).isEmpty();
   }
 
-  /** Whether an RDD reads files, as {@code sc.textFile} does. A plan does not show which ones. */
-  boolean hasRddOfFiles() {
-    List<RDD<?>> lineage = rddsOf(Plans.nodes(query.analyzed()));
-    Set<Integer> seen = new HashSet<>();
-    for (int i = 0; i < lineage.size(); i++) {
-      if (seen.add(lineage.get(i).id())) {
-        SparkMethod.DEPENDENCIES.<Dependency<?>>list(lineage.get(i))
-            .forEach(it -> lineage.add(it.rdd()));
-      }
-    }
-    return lineage.stream().anyMatch(it -> it instanceof HadoopRDD || it instanceof NewHadoopRDD);
-  }
-
-  private static List<RDD<?>> rddsOf(List<LogicalPlan> nodes) {
-    List<RDD<?>> rdds = new ArrayList<>();
-    for (LogicalPlan node : nodes) {
-      if (node instanceof LogicalRDD) {
-        rdds.add(((LogicalRDD) node).rdd());
-      } else if (node instanceof ExternalRDD) {
-        rdds.add(((ExternalRDD<?>) node).rdd());
-      }
-    }
-    return rdds;
+  /** Whether an RDD reads files with one of Hadoop's formats. */
+  boolean hasRddOfFiles(Configuration conf) {
+    return new RddLineage(Plans.nodes(query.analyzed()), conf).usesInputFormat();
   }
 
   /**
@@ -126,17 +135,18 @@ final class QueryInputs {
   private Stream<ScanSource> plannedScans(LogicalPlan plan) {
     return Stream.concat(ScanSource.in(plan).values().stream(),
         Plans.nodes(plan).stream().filter(InMemoryRelation.class::isInstance)
-            .flatMap(it -> plannedScans(originOf(((InMemoryRelation) it).cachedPlan()))));
+            .map(it -> originOf(((InMemoryRelation) it).cachedPlan()).orElse(query.analyzed()))
+            .flatMap(this::plannedScans));
   }
 
-  /** Returns the optimized plan from which Spark has made a cached one, or else the whole query. */
-  private LogicalPlan originOf(SparkPlan plan) {
+  /** Returns the optimized plan from which Spark has made a cached one. */
+  static Optional<LogicalPlan> originOf(SparkPlan plan) {
     if (plan instanceof AdaptiveSparkPlanExec) {
       return originOf(((AdaptiveSparkPlanExec) plan).inputPlan());
     }
     List<SparkPlan> children = SparkMethod.CHILDREN.list(plan);
-    return plan.logicalLink()
-        .getOrElse(() -> children.size() == 1 ? originOf(children.get(0)) : query.analyzed());
+    return plan.logicalLink().isDefined() ? Optional.of(plan.logicalLink().get())
+        : children.size() == 1 ? originOf(children.get(0)) : Optional.empty();
   }
 
   /** A common table expression counts where the query uses it, and not where it is defined. */
@@ -167,7 +177,7 @@ final class QueryInputs {
     return subqueries;
   }
 
-  private static Places rootsOf(List<LogicalPlan> nodes) {
+  static Places rootsOf(List<LogicalPlan> nodes) {
     return new Places(
         ScanSource.among(nodes).flatMap(it -> it.roots.stream()).collect(Collectors.toList()));
   }

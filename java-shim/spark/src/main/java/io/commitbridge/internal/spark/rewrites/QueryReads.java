@@ -2,12 +2,12 @@ package io.commitbridge.internal.spark.rewrites;
 
 import static io.commitbridge.proto.v1.ReadExtent.READ_EXTENT_NAMED_FILES;
 
+import io.commitbridge.internal.daemon.OnlyCopy;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.history.FinishedJob;
 import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.history.WriteAuthor;
 import io.commitbridge.internal.spark.internals.Plans;
-import io.commitbridge.internal.spark.rewrites.Copies.Copy;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.spark.scans.ScanSource.Kind;
 import io.commitbridge.proto.v1.ReadDirectory;
@@ -18,8 +18,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -40,7 +38,7 @@ final class QueryReads {
   /** The most files whose dates are worth a listing, which then takes one request. */
   private static final int MAX_DATED_FILES = 1_000;
 
-  final QueryInputs inputs;
+  private final QueryInputs inputs;
   private final SparkSession session;
   private final QueryExecution query;
   private final Place destination;
@@ -53,7 +51,8 @@ final class QueryReads {
   final List<ScanScope> scopes = new ArrayList<>();
   final List<DirectoryReads> all = new ArrayList<>();
   Replaced replaced;
-  boolean hasNamedCopies;
+  QueryCopies copies;
+  OnlyCopy onlyCopy = OnlyCopy.NO;
   /** Whether a cache may hold rows whose files are gone. A refresh would discard those rows. */
   boolean mayHaveOnlyCopy;
   private boolean hasWarned;
@@ -101,6 +100,7 @@ final class QueryReads {
           "its scan of the destination is not in Spark's physical plan, as in a recursive CTE");
     }
     return describe(scans.stream().map(scan -> scan.blindSpot().filter(any -> scan.files.isPresent()
+        && !SeveralPaths.of(session).listedMs(scan.source).isPresent()
         && scan.files.get().stream().map(Place::around).anyMatch(replaced::holds))));
   }
 
@@ -115,10 +115,13 @@ final class QueryReads {
    */
   Optional<List<ReadDirectory>> of(Collection<Path> directories) throws IOException {
     replaced = new Replaced(destination, directories, session, conf);
-    OwnWrites own = ownWrites(
-        query.tracker().phases().apply(QueryPlanningTracker.OPTIMIZATION()).startTimeMs());
     // A job that keeps new files has asked for the comparison of every scan.
     List<ExecutedScan> scans = keepsNewFiles ? QueryScans.of(query.executedPlan()) : inputs.scans();
+    copies = new QueryCopies(session, inputs, scans, replaced, conf);
+    long startMs = query.tracker().phases().apply(QueryPlanningTracker.OPTIMIZATION()).startTimeMs();
+    OwnWrites own = new OwnWrites(
+        History.OF_DRIVER.jobsBefore(WriteAuthor.of(session), query.id(), startMs), replaced,
+        query.id(), copies::repeats);
     for (ExecutedScan scan : scans) {
       DirectoryReads reads = readsOf(scan);
       if (!reads.places().isEmpty()) {
@@ -129,7 +132,10 @@ final class QueryReads {
     }
     // A copy has missed the very files that such a job must keep.
     if (!keepsNewFiles) {
-      addCopies(scans);
+      copies.find(own, all);
+      all.addAll(copies.all);
+      scopes.addAll(copies.scopes);
+      onlyCopy = onlyCopy == OnlyCopy.NO ? copies.onlyCopy : onlyCopy;
     }
     replaced.refuseLinksAround(
         all.stream().flatMap(reads -> reads.places().stream()).collect(Collectors.toSet()));
@@ -141,37 +147,9 @@ final class QueryReads {
         : Optional.of(DirectoryReads.merge(all, destination, replaced.places, keepsNewFiles));
   }
 
-  private void addCopies(List<ExecutedScan> scans) throws IOException {
-    Copies copies = Copies.of(session);
-    for (Map.Entry<Set<Copy>, List<FileStatus>> input
-        : copies.readBy(scans, inputs.rdds(), WriteAuthor.of(session)).entrySet()) {
-      CopiedReads copied = new CopiedReads(copies.scansBehind(
-          input.getKey(), destination, hasSetAside(input.getValue())), replaced);
-      if (copied.isNear()) {
-        all.add(copied.find(ownWrites(Long.MAX_VALUE)));
-        scopes.addAll(copied.scopes());
-        hasNamedCopies = true;
-      }
-    }
-  }
-
-  /** Tests that files are outside both the replaced directories and the scan that made them. */
-  private Predicate<EarlierScan> hasSetAside(List<FileStatus> files) {
-    Replaced aside = replaced.with(
-        files.stream().map(it -> it.getPath().getParent()).collect(Collectors.toSet()));
-    boolean isOutside = !files.isEmpty() && !aside.places.overlaps(replaced.places);
-    return scan -> isOutside && scan.scope.extentsIn(aside).places().isEmpty();
-  }
-
-  private OwnWrites ownWrites(long endedByMs) {
-    return new OwnWrites(
-        History.OF_DRIVER.jobsBefore(WriteAuthor.of(session), query.id(), endedByMs),
-        place -> place.overlaps(destination) || replaced.places.holds(place));
-  }
-
   /** Names the read files and, except in a compaction, those that are left out on purpose. */
   private DirectoryReads readsOf(ExecutedScan scan) throws IOException {
-    ScanScope scope = scan.scope().orElse(null);
+    ScanScope scope = scan.scope(session).orElse(null);
     if (scope == null) {
       return new DirectoryReads();
     }
@@ -220,7 +198,7 @@ final class QueryReads {
       allowEmptied(scan, reads, present, own);
     }
     if (missesOwn) {
-      own.addTo(reads, present, query.id());
+      own.addTo(reads, present);
     }
     if (needsDates) {
       reads.withFiles().forEach(it -> markRewritten(reads.filesIn(it), present.filesIn(it)));
@@ -239,7 +217,11 @@ final class QueryReads {
         continue;
       }
       mayHaveOnlyCopy |= scan.isCached;
-      if (!keepsNewFiles && now.values().stream().allMatch(file -> own.writerOf(file) != null)) {
+      boolean isOnlyCopy =
+          scan.isCached && Collections.disjoint(now.keySet(), reads.filesIn(place).keySet());
+      if (!keepsNewFiles
+          && (isOnlyCopy || now.values().stream().allMatch(file -> own.writerOf(file) != null))) {
+        onlyCopy = isOnlyCopy ? OnlyCopy.YES : onlyCopy;
         if (!hasWarned && !own.mayHaveReplaced(place)) {
           hasWarned = true;
           LOG.warn("The overwrite of {} has read files in {} that are gone, and may restore their"
@@ -248,6 +230,10 @@ final class QueryReads {
         reads.filesIn(place).keySet().retainAll(now.keySet());
       }
     }
+  }
+
+  boolean hasRddOfFiles() {
+    return inputs.hasRddOfFiles(conf);
   }
 
   /** On other stores, the connector and the daemon may take a file's date from different fields. */

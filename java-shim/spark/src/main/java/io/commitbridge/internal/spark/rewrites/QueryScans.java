@@ -97,7 +97,7 @@ final class QueryScans {
     return Optional.ofNullable(partitions.read(node));
   }
 
-  private static List<FileStatus> filesOfTasks(List<FilePartition> tasks) {
+  static List<FileStatus> filesOfTasks(List<FilePartition> tasks) {
     // The type of the path differs between versions, but its text is always a URI.
     return tasks.stream().flatMap(task -> Arrays.stream(task.files()))
         .map(split -> new FileStatus(split.fileSize(), false, 1, 0, split.modificationTime(),

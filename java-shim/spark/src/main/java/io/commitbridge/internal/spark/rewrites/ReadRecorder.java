@@ -14,9 +14,9 @@ import io.commitbridge.internal.spark.statement.RunningStatement;
 import io.commitbridge.internal.spark.statement.RunningWrite;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
@@ -25,6 +25,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Command;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.LogicalRDD;
 import org.apache.spark.sql.execution.QueryExecution;
+import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -44,16 +45,24 @@ public final class ReadRecorder {
 
   /** Call this for each plan that reaches the planner. A whole query has a special root. */
   public static void planning(SparkSession session, LogicalPlan plan) {
-    if (plan.nodeName().equals("ReturnAnswer")
-        && Plans.nodes(plan).stream().anyMatch(HiveTableRelation.class::isInstance)
+    if (!plan.nodeName().equals("ReturnAnswer") || !SparkRule.LOST_UPDATES.isSupported()) {
+      return;
+    }
+    if (Plans.nodes(plan).stream().anyMatch(HiveTableRelation.class::isInstance)
         && (plan.find(Command.class::isInstance).isDefined() || SparkFrame.CHECKPOINT.isOnStack()
             || SparkFrame.CACHE.isOnStack())) {
       record(Catalogs.configuration(session), conf -> HiveListing.addTo(plan, session, conf));
     }
+    Copies.of(session).noteRead(() -> QueryInputs.rootsOf(Plans.nodes(plan)));
+    ReturnedQuery.of(session, plan).ifPresent(
+        query -> record(Catalogs.configuration(session), conf -> query.record(session, conf)));
   }
 
   /** Call this for each analyzed plan. Spark analyzes a checkpoint's result while it runs. */
   public static void analyzed(SparkSession session, LogicalPlan plan) {
+    if (plan instanceof LogicalRelation && SparkRule.LOST_UPDATES.isSupported()) {
+      SeveralPaths.analyzed(session, plan);
+    }
     if (plan instanceof LogicalRDD && SparkFrame.CHECKPOINT.isOnStack()) {
       record(Catalogs.configuration(session),
           conf -> recordCopy(session, null, null, ((LogicalRDD) plan).rdd(), conf));
@@ -88,17 +97,24 @@ public final class ReadRecorder {
     }
     QueryInputs inputs = new QueryInputs(query);
     List<ExecutedScan> scans = inputs.scans();
+    Copy copy = copyOf(session, scans, inputs.copies(session, scans, conf).keySet(), conf);
+    copy.place = place;
+    copy.id = id;
+    copy.sources = inputs.sources();
+    Copies.of(session).add(copy, rdd);
+  }
+
+  /** Keeps only the scans of places that the daemon serves. */
+  static Copy copyOf(
+      SparkSession session, List<ExecutedScan> scans, Set<Set<Copy>> inputs, Configuration conf) {
     List<EarlierScan> earlier = new ArrayList<>();
     for (ExecutedScan scan : scans) {
       if (scan.places.paths().stream().anyMatch(it -> Destination.isBridged(it, conf))) {
-        scan.scope().ifPresent(scope -> earlier.add(new EarlierScan(scan, scope)));
+        scan.scope(session).ifPresent(scope -> earlier.add(new EarlierScan(scan, scope)));
       }
     }
-    WriteAuthor author = WriteAuthor.of(session);
-    Copies copies = Copies.of(session);
-    Set<Copies.Copy> read = new HashSet<>();
-    copies.readBy(scans, inputs.rdds(), author).keySet().forEach(read::addAll);
-    copies.add(new Copies.Copy(author, place, id, earlier, read), rdd);
+    return new Copy(WriteAuthor.of(session), earlier,
+        inputs.stream().flatMap(Set::stream).collect(Collectors.toSet()));
   }
 
   private static void record(Configuration conf, Step step) {

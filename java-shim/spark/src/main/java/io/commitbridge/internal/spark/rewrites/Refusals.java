@@ -95,10 +95,15 @@ final class Refusals {
   }
 
   private String remedy() {
-    if (reads.hasNamedCopies) {
-      return "The query reads a checkpoint or files that this session has made from the table, so"
-          + " make that copy again. But if the program has deleted the table's old files, append"
-          + " the copy instead. To restore it and delete the newer rows, " + SWITCH_OFF;
+    if (!reads.copies.staleRows().isEmpty()) {
+      return "This session has collected rows of the table with the columns that it writes, so"
+          + " collect them again. If the write does not use those rows, any new query of the table"
+          + " ends this refusal";
+    }
+    if (!reads.copies.stale.isEmpty()) {
+      return "The query reads a checkpoint, an RDD or files that this session has made from the"
+          + " table, so make that copy again. To restore it and delete the newer rows, "
+          + SWITCH_OFF;
     }
     boolean isByName = reads.named.stream().anyMatch(scan -> scan.source.table.isPresent());
     return "Build the query from a new DataFrame, " + (isByName ? "after REFRESH TABLE"

@@ -7,8 +7,10 @@ import io.commitbridge.internal.spark.scans.Glob;
 import io.commitbridge.internal.spark.scans.PartitionFilter;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.spark.scans.Spellings;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -29,22 +31,57 @@ final class ScanScope {
   /** Maps each directory with files that Spark would spell differently to that spelling. */
   final Map<Place, Place> spellings;
   private final Optional<CatalogTable> table;
-  private final Optional<Glob> glob;
+  private final List<Glob> globs;
   private final Optional<Predicate<Path>> pathFilter;
   /** Whether the scan ignores subdirectories. Other engines may read them, so it misses rows. */
   private final boolean isFlat;
+  /** For a read of several paths: when it was listed, and the directories around its matches. */
+  private final Optional<Long> listedMs;
+  private final Set<Place> aroundMatches;
 
-  ScanScope(ScanSource source, List<FileStatus> files) {
+  ScanScope(ScanSource source, List<FileStatus> files, Optional<Long> listedMs) {
     filter = new PartitionFilter(source);
     table = source.partitionedTable();
-    glob = source.glob();
+    globs = source.glob().map(Collections::singletonList).orElse(Collections.emptyList());
     pathFilter = source.pathFilter();
-    Stream<Place> roots = glob.isPresent() ? Stream.empty()
+    Stream<Place> roots = !globs.isEmpty() ? Stream.empty()
         : source.roots.stream().filter(root -> !source.isFile(root)).map(Place::of);
     Set<Place> withFiles = files.stream().map(Place::around).collect(Collectors.toSet());
     directories = table.isPresent() ? withFiles : roots.collect(Collectors.toSet());
     spellings = Spellings.of(source, withFiles);
     isFlat = source.isFlat();
+    this.listedMs = listedMs;
+    aroundMatches = !listedMs.isPresent() ? Collections.emptySet()
+        : source.directories().stream().map(Place::of).collect(Collectors.toSet());
+  }
+
+  /** Describes a scan of everything in a directory. */
+  ScanScope(Place directory) {
+    this(Collections.singleton(directory), Collections.emptyList());
+  }
+
+  /** Describes a scan of Hadoop's input paths, each of which is a pattern. */
+  ScanScope(List<Path> patterns) {
+    this(Collections.emptySet(), patterns.stream().map(Glob::new).collect(Collectors.toList()));
+  }
+
+  private ScanScope(Set<Place> directories, List<Glob> globs) {
+    this.directories = directories;
+    this.globs = globs;
+    filter = new PartitionFilter();
+    spellings = Collections.emptyMap();
+    table = Optional.empty();
+    pathFilter = Optional.empty();
+    isFlat = false;
+    listedMs = Optional.empty();
+    aroundMatches = Collections.emptySet();
+  }
+
+  /** Returns the directories below which the scan has looked. */
+  Stream<Place> roots() {
+    return table.isPresent() ? Stream.of(Place.of(new Path(table.get().location())))
+        : Stream.concat(globs.stream().map(glob -> Place.of(glob.base())),
+            (listedMs.isPresent() ? aroundMatches : directories).stream());
   }
 
   /**
@@ -61,7 +98,9 @@ final class ScanScope {
         .forEach(it -> reads.setExtent(it, READ_EXTENT_TREE));
     replaced.places.all().stream().filter(this::reaches).filter(filter::accepts)
         .forEach(it -> reads.setExtent(it, READ_EXTENT_TREE));
-    return !glob.isPresent() && !pathFilter.isPresent()
+    aroundMatches.stream().map(replaced.places::holderOf).filter(Objects::nonNull)
+        .filter(filter::accepts).forEach(it -> reads.setExtent(it, READ_EXTENT_TREE));
+    return globs.isEmpty() && !pathFilter.isPresent() && !listedMs.isPresent()
         && reads.places().stream().allMatch(filter::decides);
   }
 
@@ -74,8 +113,8 @@ final class ScanScope {
 
   private boolean reaches(Place directory) {
     Place root = directory.nearestIn(directories);
-    return glob.map(it -> it.reaches(directory, false))
-        .orElse(!isFlat && root != null && !directory.isHiddenIn(root));
+    return globs.stream().anyMatch(it -> it.reaches(directory, false))
+        || !isFlat && root != null && !directory.isHiddenIn(root);
   }
 
   private boolean coverPartitions(DirectoryReads reads, Replaced replaced) {
@@ -104,8 +143,13 @@ final class ScanScope {
     if (pathFilter.isPresent() && !pathFilter.get().test(file.getPath())) {
       return false;
     }
+    if (listedMs.isPresent()) {
+      return Place.around(file).nearestIn(directories) != null
+          || SeveralPaths.isAfter(file, listedMs.get());
+    }
     if (!table.isPresent()) {
-      return glob.map(it -> it.reaches(Place.of(file.getPath()), true)).orElse(true);
+      return globs.isEmpty()
+          || globs.stream().anyMatch(it -> it.reaches(Place.of(file.getPath()), true));
     }
     for (Place it = Place.around(file); replaced.places.holds(it); it = it.parent()) {
       if (isOwn(it, replaced)) {
@@ -128,7 +172,7 @@ final class ScanScope {
   /** Whether the scan has missed the file because it is in a subdirectory. */
   boolean isNested(FileStatus file, Replaced replaced) {
     Place place = Place.around(file);
-    return !glob.isPresent() && !isOwn(place, replaced) && (table.isPresent()
+    return globs.isEmpty() && !isOwn(place, replaced) && (table.isPresent()
         ? wouldRead(file, replaced) : isFlat && place.nearestIn(directories) != null);
   }
 }

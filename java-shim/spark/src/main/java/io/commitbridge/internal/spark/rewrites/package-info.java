@@ -1,8 +1,8 @@
 /**
  * Names the files that an overwrite has read, so that the daemon can detect a lost update. Start at
- * {@link QueryReads}. {@link Copies} has the scans behind temporary files and checkpoints. The
- * switch is {@code commitbridge.spark.lost-update-check}. Without it, an overwrite deletes what
- * other jobs have written since its read.
+ * {@link QueryReads}. {@link Copies} has the scans behind temporary files, checkpoints, RDDs
+ * and collected rows. The switch is {@code commitbridge.spark.lost-update-check}. Without it, an
+ * overwrite deletes what other jobs have written since its read.
  *
  * <ul>
  *   <li>The jar only names files. The daemon compares them with what the commit deletes.
@@ -11,6 +11,7 @@
  *   <li>A compaction deletes only what it has read.
  *   <li>Recording a read never fails its statement.
  *   <li>Each session has its own {@link Copies}, so no other session can make it forget one.
+ *   <li>A forgotten copy is still checked, by the dates of the files.
  * </ul>
  */
 package io.commitbridge.internal.spark.rewrites;

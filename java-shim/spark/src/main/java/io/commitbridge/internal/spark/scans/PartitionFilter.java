@@ -2,6 +2,7 @@ package io.commitbridge.internal.spark.scans;
 
 import io.commitbridge.internal.engine.Place;
 import java.time.ZoneId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,11 @@ public final class PartitionFilter {
 
   public PartitionFilter(ScanSource source) {
     conditions = source.filters;
+  }
+
+  /** Accepts every directory. */
+  public PartitionFilter() {
+    conditions = Collections.emptyList();
   }
 
   /** Returns false only if the values in the directory's path rule it out. */

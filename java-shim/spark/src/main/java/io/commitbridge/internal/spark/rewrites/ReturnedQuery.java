@@ -1,0 +1,102 @@
+package io.commitbridge.internal.spark.rewrites;
+
+import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.spark.history.WriteAuthor;
+import io.commitbridge.internal.spark.internals.Plans;
+import io.commitbridge.internal.spark.internals.SparkFrame;
+import io.commitbridge.internal.spark.scans.ScanSource;
+import io.commitbridge.internal.spark.scans.ScanSource.Kind;
+import io.commitbridge.internal.spark.statement.RunningStatement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.plans.logical.Command;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.columnar.InMemoryRelation;
+import scala.runtime.BoxedUnit;
+
+/**
+ * A query whose rows go to its program, as an RDD or as collected rows. No hook shows its physical
+ * plan in time, so its files come from the indexes of the plan that reaches the planner.
+ */
+final class ReturnedQuery {
+  private final LogicalPlan plan;
+  /** Null for an RDD. */
+  private final Set<String> columns;
+
+  private ReturnedQuery(LogicalPlan plan, Set<String> columns) {
+    this.plan = plan;
+    this.columns = columns;
+  }
+
+  /** Returns nothing for any other query, and for a part of a query that is planned on its own. */
+  static Optional<ReturnedQuery> of(SparkSession session, LogicalPlan plan) {
+    if (plan.isStreaming() || !has(plan, "LogicalRelation", "DataSourceV2ScanRelation",
+        "InMemoryRelation", "LogicalRDD") || has(plan, "LogicalQueryStage")) {
+      return Optional.empty();
+    }
+    if (SparkFrame.RDD.isOnStack() || SparkFrame.PYTHON_RDD.isOnStack()) {
+      return Optional.of(new ReturnedQuery(plan, null));
+    }
+    LogicalPlan statement = new RunningStatement(session).root();
+    boolean isCollected = statement != null && !statement.find(Command.class::isInstance).isDefined()
+        && !has(statement, "Aggregate", "GlobalLimit", "Tail")
+        && QueryInputs.columnsOf(statement).equals(QueryInputs.columnsOf(plan))
+        && !SparkFrame.CHECKPOINT.isOnStack();
+    return isCollected ? Optional.of(new ReturnedQuery(plan, QueryInputs.columnsOf(plan)))
+        : Optional.empty();
+  }
+
+  void record(SparkSession session, Configuration conf) {
+    List<ExecutedScan> scans = new ArrayList<>();
+    addScans(plan, conf, scans);
+    Copies copies = Copies.of(session);
+    WriteAuthor author = WriteAuthor.of(session);
+    Copy copy = ReadRecorder.copyOf(session, scans, copies.readBy(scans,
+        new RddLineage(nodesOf(plan), conf), Collections.emptyList(), author).keySet(), conf);
+    if (!copy.scans.isEmpty() || !copy.inputs.isEmpty()) {
+      copy.columns = columns;
+      copy.rddId = session.sparkContext().newRddId();
+      copy.roots =
+          scans.stream().flatMap(scan -> scan.places.all().stream()).collect(Collectors.toSet());
+      copies.add(copy, null);
+    }
+  }
+
+  /** Leaves out the subqueries. The optimizer has made joins of those that supply rows. */
+  private static void addScans(LogicalPlan plan, Configuration conf, List<ExecutedScan> scans) {
+    Map<LogicalPlan, ScanSource> sources = ScanSource.in(plan);
+    for (LogicalPlan node : nodesOf(plan)) {
+      ScanSource source = sources.get(node);
+      if (node instanceof InMemoryRelation) {
+        QueryInputs.originOf(((InMemoryRelation) node).cachedPlan())
+            .ifPresent(origin -> addScans(origin, conf, scans));
+      } else if (source != null && (source.kind == Kind.LISTED || source.kind == Kind.CATALOG
+          && source.roots.stream().anyMatch(root -> Destination.isBridged(root, conf)))) {
+        scans.add(new ExecutedScan(source,
+            Optional.of(Plans.selectedFiles(source.index.get(), source.filters)),
+            Collections.emptyList(), false));
+      }
+    }
+  }
+
+  private static List<LogicalPlan> nodesOf(LogicalPlan plan) {
+    List<LogicalPlan> nodes = new ArrayList<>();
+    plan.foreach(node -> {
+      nodes.add(node);
+      return BoxedUnit.UNIT;
+    });
+    return nodes;
+  }
+
+  private static boolean has(LogicalPlan plan, String... nodeNames) {
+    return plan.find(node -> Arrays.asList(nodeNames).contains(node.nodeName())).isDefined();
+  }
+}
