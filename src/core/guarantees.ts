@@ -213,7 +213,7 @@ export const guarantees: readonly Guarantee[] = [
     promise:
       "An overwrite never deletes another job's rows that its input has missed. It [fails and changes nothing](commits.md#lost-updates). A compaction can keep the appended files instead.",
     assumptions: [
-      'In Spark, one session scans the directory, and overwrites it in the same query or through a temporary path, a staging table or a checkpoint. [Some reads](spark.md#overwrites-of-their-own-input), such as those of an RDD, are not checked.',
+      'In Spark, one session scans the directory, and overwrites it in the same query or through a temporary path, a staging table, a checkpoint or an RDD. Collected rows count if they keep their columns. [Some reads](spark.md#overwrites-of-their-own-input) are not checked.',
       'In Python, the program [reads through `job.filesystem`, `commitbridge.files` or a lazy Polars scan](../../clients/python/README.md#reads-without-the-job).',
     ],
     weakenedBy: ['otherStaging'],

@@ -59,7 +59,10 @@ async function collectWithReads(
   let begun: { readonly commit: Commit; readonly named: NamedReads } | undefined;
   for await (const { header, batch, reads } of messages) {
     if (begun === undefined) {
-      const { readCount, keepNewFiles, holdsOnlyCopy, readsArePresumed, listPaths, ...rest } = requireHeader(header, rpc);
+      const { readCount, keepNewFiles, holdsOnlyCopy, readsArePresumed, listPaths, ...rest } = requireHeader(
+        header,
+        rpc,
+      );
       const ofCommit = requireHeader(rest.commit, rpc);
       const { destination } = decode.jobRef(ofCommit.job);
       const onlyCopy = holdsOnlyCopy ? (readsArePresumed ? 'perhaps' : 'yes') : 'no';

@@ -3199,9 +3199,17 @@ type CommitJobWithReadsHeader struct {
 	// Two overlapping runs of a job that adds rows would each add them.
 	KeepNewFiles bool `protobuf:"varint,3,opt,name=keep_new_files,json=keepNewFiles,proto3" json:"keep_new_files,omitempty"`
 	// OPTIONAL. As in CommitJobRequest.
-	ListPaths     bool `protobuf:"varint,4,opt,name=list_paths,json=listPaths,proto3" json:"list_paths,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ListPaths bool `protobuf:"varint,4,opt,name=list_paths,json=listPaths,proto3" json:"list_paths,omitempty"`
+	// OPTIONAL. True if files that the job has read are gone, so that it may hold the
+	// only copy of their rows. A file that has appeared then stays, with a warning.
+	// It still fails the commit if the history shows that an overwrite has published
+	// it, because it may then have the same rows as the job.
+	HoldsOnlyCopy bool `protobuf:"varint,5,opt,name=holds_only_copy,json=holdsOnlyCopy,proto3" json:"holds_only_copy,omitempty"`
+	// OPTIONAL. True if the client only presumes that the job's rows come from those
+	// files. A new file then stays only if the history shows that it was appended.
+	ReadsArePresumed bool `protobuf:"varint,6,opt,name=reads_are_presumed,json=readsArePresumed,proto3" json:"reads_are_presumed,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *CommitJobWithReadsHeader) Reset() {
@@ -3258,6 +3266,20 @@ func (x *CommitJobWithReadsHeader) GetKeepNewFiles() bool {
 func (x *CommitJobWithReadsHeader) GetListPaths() bool {
 	if x != nil {
 		return x.ListPaths
+	}
+	return false
+}
+
+func (x *CommitJobWithReadsHeader) GetHoldsOnlyCopy() bool {
+	if x != nil {
+		return x.HoldsOnlyCopy
+	}
+	return false
+}
+
+func (x *CommitJobWithReadsHeader) GetReadsArePresumed() bool {
+	if x != nil {
+		return x.ReadsArePresumed
 	}
 	return false
 }
@@ -5410,14 +5432,16 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x12CheckCommitRequest\x12B\n" +
 	"\x06commit\x18\x01 \x01(\v2*.commitbridge.v1.CommitJobWithReadsRequestR\x06commit\"7\n" +
 	"\x13CheckCommitResponse\x12 \n" +
-	"\vdirectories\x18\x01 \x03(\tR\vdirectories\"\xb8\x01\n" +
+	"\vdirectories\x18\x01 \x03(\tR\vdirectories\"\x8e\x02\n" +
 	"\x18CommitJobWithReadsHeader\x128\n" +
 	"\x06commit\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderR\x06commit\x12\x1d\n" +
 	"\n" +
 	"read_count\x18\x02 \x01(\x03R\treadCount\x12$\n" +
 	"\x0ekeep_new_files\x18\x03 \x01(\bR\fkeepNewFiles\x12\x1d\n" +
 	"\n" +
-	"list_paths\x18\x04 \x01(\bR\tlistPaths\"r\n" +
+	"list_paths\x18\x04 \x01(\bR\tlistPaths\x12&\n" +
+	"\x0fholds_only_copy\x18\x05 \x01(\bR\rholdsOnlyCopy\x12,\n" +
+	"\x12reads_are_presumed\x18\x06 \x01(\bR\x10readsArePresumed\"r\n" +
 	"\x0fReadDirectories\x12@\n" +
 	"\vdirectories\x18\x01 \x03(\v2\x1e.commitbridge.v1.ReadDirectoryR\vdirectories\x12\x1d\n" +
 	"\n" +

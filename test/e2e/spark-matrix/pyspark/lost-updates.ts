@@ -107,7 +107,10 @@ export function lostUpdates(notebook: Notebook): void {
     ],
     ['a checkpoint', 'parts(t).localCheckpoint()'],
     ['a glob', 'globbed(t, "p=*/*.csv")'],
-    ['two globs', `spark.read.schema("id long, p int").option("basePath", uri(t)).csv([uri(t) + "/p=0/*", uri(t) + "/p=1/*"])`],
+    [
+      'two globs',
+      `spark.read.schema("id long, p int").option("basePath", uri(t)).csv([uri(t) + "/p=0/*", uri(t) + "/p=1/*"])`,
+    ],
     ['an RDD in Python', 'parts(t).rdd.map(tuple).repartition(2).toDF("id long, p int")'],
     ['pandas', 'spark.createDataFrame(parts(t).toPandas())'],
   ])('a rewrite through %s fails instead of deleting an append, and its rerun succeeds', async (_, read) => {

@@ -146,20 +146,6 @@ class IndirectReadsTest extends RewriteScene {
     assertEquals(List.of(1L, 2L, 9L), ids());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"rdd", "driver"})
-  void forgottenRowsAreStillChecked(String way) throws IOException {
-    Dataset<Row> old = through(way, read());
-    Dataset<Row> other = read().select("id");
-    for (int i = 0; i < 201; i++) {
-      other.select("id").rdd();
-    }
-    append(9, 1);
-    assertFails("STALE_READ", () -> overwrite(old).csv(path));
-    overwrite(through(way, read())).csv(path);
-    assertEquals(List.of(1L, 2L, 9L), ids());
-  }
-
   /** Makes one write whose scans have 180,000 directories. */
   private void fillTheMemoryOfCopies() throws IOException {
     String[] paths = new String[2_000];

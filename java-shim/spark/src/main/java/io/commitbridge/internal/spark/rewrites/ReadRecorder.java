@@ -53,8 +53,12 @@ public final class ReadRecorder {
             || SparkFrame.CACHE.isOnStack())) {
       record(Catalogs.configuration(session), conf -> HiveListing.addTo(plan, session, conf));
     }
-    Copies.of(session).noteRead(() -> QueryInputs.rootsOf(Plans.nodes(plan)));
-    ReturnedQuery.of(session, plan).ifPresent(
+    // The planned query may be a cache that Spark fills again after the refused write itself.
+    LogicalPlan statement = new RunningStatement(session).root();
+    if (statement != null) {
+      Copies.of(session).noteRead(() -> QueryInputs.rootsOf(Plans.nodes(statement)));
+    }
+    ReturnedQuery.of(plan, statement).ifPresent(
         query -> record(Catalogs.configuration(session), conf -> query.record(session, conf)));
   }
 

@@ -6,7 +6,6 @@ import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkFrame;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.spark.scans.ScanSource.Kind;
-import io.commitbridge.internal.spark.statement.RunningStatement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -36,8 +35,12 @@ final class ReturnedQuery {
     this.columns = columns;
   }
 
-  /** Returns nothing for any other query, and for a part of a query that is planned on its own. */
-  static Optional<ReturnedQuery> of(SparkSession session, LogicalPlan plan) {
+  /**
+   * Returns nothing for any other query, and for a part of a query that is planned on its own.
+   *
+   * @param statement the analyzed plan that the thread runs, or null
+   */
+  static Optional<ReturnedQuery> of(LogicalPlan plan, LogicalPlan statement) {
     if (plan.isStreaming() || !has(plan, "LogicalRelation", "DataSourceV2ScanRelation",
         "InMemoryRelation", "LogicalRDD") || has(plan, "LogicalQueryStage")) {
       return Optional.empty();
@@ -45,7 +48,6 @@ final class ReturnedQuery {
     if (SparkFrame.RDD.isOnStack() || SparkFrame.PYTHON_RDD.isOnStack()) {
       return Optional.of(new ReturnedQuery(plan, null));
     }
-    LogicalPlan statement = new RunningStatement(session).root();
     boolean isCollected = statement != null && !statement.find(Command.class::isInstance).isDefined()
         && !has(statement, "Aggregate", "GlobalLimit", "Tail")
         && QueryInputs.columnsOf(statement).equals(QueryInputs.columnsOf(plan))
