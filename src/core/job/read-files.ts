@@ -127,7 +127,7 @@ export class ReadComparison {
   /** Files come in listing order, so most have the directory of the previous one. */
   #last: { readonly parent: StoreUri; readonly entry: ReadDirectory | undefined } | undefined;
 
-  constructor(private readonly reads: ReadFiles) {
+  constructor(readonly reads: ReadFiles) {
     this.#isMet = new Uint8Array(reads.size);
   }
 
@@ -170,7 +170,7 @@ export class ReadComparison {
    */
   checkLayout(written: Iterable<string>): void {
     const layouts = new Set([...written].map(partitionColumnsOf));
-    for (const file of layouts.size === 0 || this.reads.holdsOnlyCopy ? [] : this.#keptIn.values()) {
+    for (const file of layouts.size === 0 || this.reads.onlyCopy !== 'no' ? [] : this.#keptIn.values()) {
       if (!layouts.has(partitionColumnsOf(parentKey(file.key))))
         throw cannotKeep(
           file,

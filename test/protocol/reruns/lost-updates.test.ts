@@ -60,7 +60,7 @@ async function expectStale(job: TestJob, commit: Promise<unknown>, message: RegE
 
 describe('a job that holds the only copy of its rows', () => {
   const onlyCopy = { holdsOnlyCopy: true };
-  const publish = async (name: string, options: wire.JobOptions, origin: wire.JobOrigin = {}) => {
+  const publish = async (name: string, options: wire.JobOptions, origin = {}) => {
     const { commit } = await prepare({ [name]: 'new' }, options);
     await commit([], { commit: { origin } });
   };

@@ -1,7 +1,6 @@
 package io.commitbridge.internal.spark.rewrites;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.testing.SharedSpark;

@@ -1,9 +1,5 @@
 package io.commitbridge.internal.spark.rewrites;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.commitbridge.testing.OnTable;
 import java.io.IOException;
 import org.apache.spark.api.java.JavaRDD;

@@ -63,8 +63,8 @@ final class QueryCopies {
       if (!copied.isNear()) {
         continue;
       }
-      all.add(copied.find(own, file -> scanned.stream()
-          .anyMatch(scan -> scan.filesIn(Place.around(file)).containsKey(file.getPath().getName()))));
+      all.add(copied.find(own, file -> scanned.stream().anyMatch(
+          scan -> scan.filesIn(Place.around(file)).containsKey(file.getPath().getName()))));
       scopes.addAll(copied.scopes());
       stale.addAll(copied.stale);
       if (copied.isOnlyCopy && onlyCopy != OnlyCopy.YES) {

@@ -118,7 +118,8 @@ final class QueryReads {
     // A job that keeps new files has asked for the comparison of every scan.
     List<ExecutedScan> scans = keepsNewFiles ? QueryScans.of(query.executedPlan()) : inputs.scans();
     copies = new QueryCopies(session, inputs, scans, replaced, conf);
-    long startMs = query.tracker().phases().apply(QueryPlanningTracker.OPTIMIZATION()).startTimeMs();
+    long startMs =
+        query.tracker().phases().apply(QueryPlanningTracker.OPTIMIZATION()).startTimeMs();
     OwnWrites own = new OwnWrites(
         History.OF_DRIVER.jobsBefore(WriteAuthor.of(session), query.id(), startMs), replaced,
         query.id(), copies::repeats);

@@ -48,7 +48,7 @@ final class ReturnedQuery {
     if (SparkFrame.RDD.isOnStack() || SparkFrame.PYTHON_RDD.isOnStack()) {
       return Optional.of(new ReturnedQuery(plan, null));
     }
-    boolean isCollected = statement != null && !statement.find(Command.class::isInstance).isDefined()
+    boolean isCollected = statement != null && statement.find(Command.class::isInstance).isEmpty()
         && !has(statement, "Aggregate", "GlobalLimit", "Tail")
         && QueryInputs.columnsOf(statement).equals(QueryInputs.columnsOf(plan))
         && !SparkFrame.CHECKPOINT.isOnStack();
