@@ -163,14 +163,14 @@ export class ReadComparison {
 
   /**
    * Fails if a kept file would give the table two layouts. Spark then reads only the partitions, or fails. A
-   * later compaction would delete the files that Spark does not read.
+   * later compaction would delete the files that Spark does not read. To lose the only copy would be worse.
    *
    * @param written the directories of the job's own data files. A job without any sets no layout.
    * @throws CommitterError STALE_READ
    */
   checkLayout(written: Iterable<string>): void {
     const layouts = new Set([...written].map(partitionColumnsOf));
-    for (const file of layouts.size === 0 || this.reads.onlyCopy !== 'no' ? [] : this.#keptIn.values()) {
+    for (const file of layouts.size === 0 || this.reads.onlyCopy === 'yes' ? [] : this.#keptIn.values()) {
       if (!layouts.has(partitionColumnsOf(parentKey(file.key))))
         throw cannotKeep(
           file,
