@@ -59,13 +59,11 @@ async function collectWithReads(
   let begun: { readonly commit: Commit; readonly named: NamedReads } | undefined;
   for await (const { header, batch, reads } of messages) {
     if (begun === undefined) {
-      const { readCount, keepNewFiles, holdsOnlyCopy, readsArePresumed, listPaths, ...rest } = requireHeader(
-        header,
-        rpc,
-      );
+      const { readCount, keepNewFiles, holdsOnlyCopy, onlyCopyIsDoubtful, listPaths, ...rest } =
+        requireHeader(header, rpc);
       const ofCommit = requireHeader(rest.commit, rpc);
       const { destination } = decode.jobRef(ofCommit.job);
-      const onlyCopy = holdsOnlyCopy ? (readsArePresumed ? 'perhaps' : 'yes') : 'no';
+      const onlyCopy = holdsOnlyCopy ? (onlyCopyIsDoubtful ? 'perhaps' : 'yes') : 'no';
       const named = new NamedReads(destination, decode.wholeNumber(readCount), keepNewFiles, onlyCopy);
       begun = { named, commit: await begin(ctx, ofCommit, { readFiles: named.files, listPaths }, principal) };
     } else if (reads === null || reads === undefined) addWinners(begun.commit, batch, rpc);

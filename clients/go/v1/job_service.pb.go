@@ -3205,11 +3205,12 @@ type CommitJobWithReadsHeader struct {
 	// It still fails the commit if the history shows that an overwrite has published
 	// it, because it may then have the same rows as the job.
 	HoldsOnlyCopy bool `protobuf:"varint,5,opt,name=holds_only_copy,json=holdsOnlyCopy,proto3" json:"holds_only_copy,omitempty"`
-	// OPTIONAL. True if the client only presumes that the job's rows come from those
-	// files. A new file then stays only if the history shows that it was appended.
-	ReadsArePresumed bool `protobuf:"varint,6,opt,name=reads_are_presumed,json=readsArePresumed,proto3" json:"reads_are_presumed,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// OPTIONAL. True if those rows are in temporary files too, or if the client only
+	// presumes that the job has them. A new file then stays only if the history shows
+	// that it was appended.
+	OnlyCopyIsDoubtful bool `protobuf:"varint,6,opt,name=only_copy_is_doubtful,json=onlyCopyIsDoubtful,proto3" json:"only_copy_is_doubtful,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *CommitJobWithReadsHeader) Reset() {
@@ -3277,9 +3278,9 @@ func (x *CommitJobWithReadsHeader) GetHoldsOnlyCopy() bool {
 	return false
 }
 
-func (x *CommitJobWithReadsHeader) GetReadsArePresumed() bool {
+func (x *CommitJobWithReadsHeader) GetOnlyCopyIsDoubtful() bool {
 	if x != nil {
-		return x.ReadsArePresumed
+		return x.OnlyCopyIsDoubtful
 	}
 	return false
 }
@@ -5432,7 +5433,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x12CheckCommitRequest\x12B\n" +
 	"\x06commit\x18\x01 \x01(\v2*.commitbridge.v1.CommitJobWithReadsRequestR\x06commit\"7\n" +
 	"\x13CheckCommitResponse\x12 \n" +
-	"\vdirectories\x18\x01 \x03(\tR\vdirectories\"\x8e\x02\n" +
+	"\vdirectories\x18\x01 \x03(\tR\vdirectories\"\x93\x02\n" +
 	"\x18CommitJobWithReadsHeader\x128\n" +
 	"\x06commit\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderR\x06commit\x12\x1d\n" +
 	"\n" +
@@ -5440,8 +5441,8 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x0ekeep_new_files\x18\x03 \x01(\bR\fkeepNewFiles\x12\x1d\n" +
 	"\n" +
 	"list_paths\x18\x04 \x01(\bR\tlistPaths\x12&\n" +
-	"\x0fholds_only_copy\x18\x05 \x01(\bR\rholdsOnlyCopy\x12,\n" +
-	"\x12reads_are_presumed\x18\x06 \x01(\bR\x10readsArePresumed\"r\n" +
+	"\x0fholds_only_copy\x18\x05 \x01(\bR\rholdsOnlyCopy\x121\n" +
+	"\x15only_copy_is_doubtful\x18\x06 \x01(\bR\x12onlyCopyIsDoubtful\"r\n" +
 	"\x0fReadDirectories\x12@\n" +
 	"\vdirectories\x18\x01 \x03(\v2\x1e.commitbridge.v1.ReadDirectoryR\vdirectories\x12\x1d\n" +
 	"\n" +

@@ -237,9 +237,10 @@ function cannotKeep(file: StoreUri, cause: string): CommitterError {
   return stale(file, 'has appeared', harm);
 }
 
-/** Whether a job's files have only new rows. One that refills a truncated table may have the old ones. */
-export function appendsOnly({ mode, followsDeletion }: PastJob): boolean {
-  return (mode === 'append' || mode === 'error-if-exists') && followsDeletion !== true;
+/** Whether a job's files have only new rows. One that has removed or truncated old ones may have those. */
+export function appendsOnly({ mode, followsDeletion, directories }: PastJob): boolean {
+  const isAppend = (mode === 'append' || mode === 'error-if-exists') && followsDeletion !== true;
+  return isAppend && directories.every(({ deleted, replaced }) => deleted + replaced === 0);
 }
 
 export function notAppended(file: StoreUri): CommitterError {

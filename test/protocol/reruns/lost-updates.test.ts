@@ -64,6 +64,12 @@ describe('a job that holds the only copy of its rows', () => {
     const { commit } = await prepare({ [name]: 'new' }, options);
     await commit([], { commit: { origin } });
   };
+  const compactByAppend = async () => {
+    await put({ old: 'old' });
+    const { job, commit } = await prepare({ b: 'new' }, {});
+    await job.client.addRemovals({ job: job.ref, files: ['old'] });
+    await commit([]);
+  };
 
   it('keeps what appends have published, in any directory', async () => {
     await publish('p=1/first', { conflictMode: 'CONFLICT_MODE_FAIL' });
@@ -77,6 +83,7 @@ describe('a job that holds the only copy of its rows', () => {
   it.each([
     ['an overwrite', () => publish('b', dynamic)],
     ['the refill of a truncated table', () => publish('b', {}, { followsDeletion: true })],
+    ['an append that removes a file', compactByAppend],
     ['an append over an old file', () => put({ b: 'old' }).then(() => publish('b', {}))],
   ])('is refused beside a file of %s, which may have the same rows', async (_writer, write) => {
     await write();
@@ -93,11 +100,11 @@ describe('a job that holds the only copy of its rows', () => {
     expect(answer.warnings).toEqual([expect.stringMatching(/only copy.*\/b\..*twice/)]);
   });
 
-  it("is refused beside another program's file if its reads are only presumed", async () => {
+  it("is refused beside another program's file if that is doubtful", async () => {
     await put({ b: 'new' });
     const { job, commit } = await prepare({ c: 'new' });
-    const presumed = { ...onlyCopy, readsArePresumed: true };
-    await expectStale(job, commit([read('', 'TREE')], presumed), /b has appeared.*not appended/);
+    const doubtful = { ...onlyCopy, onlyCopyIsDoubtful: true };
+    await expectStale(job, commit([read('', 'TREE')], doubtful), /b has appeared.*not appended/);
   });
 
   it.each(['list', 'get'])('is not aborted if a %s of the history fails', async (failing) => {

@@ -44,4 +44,18 @@ describe.each(pipVersions())('everyday programs on PySpark %s', (_name, version)
       spark.sql("insert overwrite cached table today").collect()`);
     expect(await ours.run('warnings.readlines()')).toEqual([]);
   });
+
+  it.each(['spark.createDataFrame(table.collect(), table.schema)', 'table.rdd.toDF(table.schema)'])(
+    'an append to a Hive table fails its overwrite from %s',
+    async (rows) => {
+      const t = `raced_${rows.length}`;
+      await ours.run(`
+        table = sql("${t}", HIVE_DAILY)
+        rows = ${rows}
+        before = rows.count()
+        spark.newSession().sql("insert into ${t} select * from ${t} limit 1")`);
+      await expect(ours.run(`rows.write.insertInto("${t}", overwrite=True)`)).rejects.toThrow('STALE_READ');
+      expect(await ours.run(`spark.table("${t}").count() - before`)).toBe(1);
+    },
+  );
 });

@@ -495,20 +495,20 @@ class CheckCommitResponse(_message.Message):
     def __init__(self, directories: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommitJobWithReadsHeader(_message.Message):
-    __slots__ = ("commit", "read_count", "keep_new_files", "list_paths", "holds_only_copy", "reads_are_presumed")
+    __slots__ = ("commit", "read_count", "keep_new_files", "list_paths", "holds_only_copy", "only_copy_is_doubtful")
     COMMIT_FIELD_NUMBER: _ClassVar[int]
     READ_COUNT_FIELD_NUMBER: _ClassVar[int]
     KEEP_NEW_FILES_FIELD_NUMBER: _ClassVar[int]
     LIST_PATHS_FIELD_NUMBER: _ClassVar[int]
     HOLDS_ONLY_COPY_FIELD_NUMBER: _ClassVar[int]
-    READS_ARE_PRESUMED_FIELD_NUMBER: _ClassVar[int]
+    ONLY_COPY_IS_DOUBTFUL_FIELD_NUMBER: _ClassVar[int]
     commit: CommitJobHeader
     read_count: int
     keep_new_files: bool
     list_paths: bool
     holds_only_copy: bool
-    reads_are_presumed: bool
-    def __init__(self, commit: _Optional[_Union[CommitJobHeader, _Mapping]] = ..., read_count: _Optional[int] = ..., keep_new_files: bool = ..., list_paths: bool = ..., holds_only_copy: bool = ..., reads_are_presumed: bool = ...) -> None: ...
+    only_copy_is_doubtful: bool
+    def __init__(self, commit: _Optional[_Union[CommitJobHeader, _Mapping]] = ..., read_count: _Optional[int] = ..., keep_new_files: bool = ..., list_paths: bool = ..., holds_only_copy: bool = ..., only_copy_is_doubtful: bool = ...) -> None: ...
 
 class ReadDirectories(_message.Message):
     __slots__ = ("directories", "free_paths")

@@ -9,7 +9,7 @@ export interface CommitJobWithReadsHeader {
   'keepNewFiles'?: (boolean);
   'listPaths'?: (boolean);
   'holdsOnlyCopy'?: (boolean);
-  'readsArePresumed'?: (boolean);
+  'onlyCopyIsDoubtful'?: (boolean);
 }
 
 export interface CommitJobWithReadsHeader__Output {
@@ -18,5 +18,5 @@ export interface CommitJobWithReadsHeader__Output {
   'keepNewFiles': (boolean);
   'listPaths': (boolean);
   'holdsOnlyCopy': (boolean);
-  'readsArePresumed': (boolean);
+  'onlyCopyIsDoubtful': (boolean);
 }

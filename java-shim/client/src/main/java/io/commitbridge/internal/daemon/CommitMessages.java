@@ -83,7 +83,7 @@ final class CommitMessages {
     all.add(CommitJobWithReadsRequest.newBuilder().setHeader(CommitJobWithReadsHeader.newBuilder()
         .setCommit(commit.get(0).getHeader()).setReadCount(reads.count())
         .setKeepNewFiles(reads.keepsNewFiles()).setHoldsOnlyCopy(reads.onlyCopy() != OnlyCopy.NO)
-        .setReadsArePresumed(reads.onlyCopy() == OnlyCopy.PERHAPS)).build());
+        .setOnlyCopyIsDoubtful(reads.onlyCopy() == OnlyCopy.PERHAPS)).build());
     commit.stream().skip(1).forEach(message ->
         all.add(CommitJobWithReadsRequest.newBuilder().setBatch(message.getBatch()).build()));
     reads.batches().forEach(

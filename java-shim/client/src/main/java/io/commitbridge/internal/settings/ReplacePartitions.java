@@ -38,6 +38,19 @@ public final class ReplacePartitions {
         : Arrays.asList(names.replaceFirst("^\\s+", "").split(",\\s*(?=[^,=/]+=)"));
   }
 
+  /** Whether an option is Delta Lake's, which Spark ignores for plain files. */
+  public static boolean isReplaceWhere(String option) {
+    return option.equalsIgnoreCase("replaceWhere");
+  }
+
+  public static CommitbridgeException refusalOfReplaceWhere(Object destination) {
+    return new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The overwrite of "
+        + destination + " did not start, because Spark ignores replaceWhere for plain files, and"
+        + " would also delete rows outside that condition. Name the partitions instead, as in"
+        + " .option(\"partitionOverwriteMode\", \"dynamic\").option(\""
+        + ConfKeys.REPLACE_PARTITIONS + "\", \"day=1,day=2\")");
+  }
+
   public static CommitbridgeException refusal(Object destination, String causeAndFix) {
     return new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The write to "
         + destination + " changed nothing. It cannot replace the partitions of "

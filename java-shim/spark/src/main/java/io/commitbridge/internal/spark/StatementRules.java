@@ -134,7 +134,7 @@ public final class StatementRules {
     Map<String, String> options = StatementOptions.in(write);
     UnknownKeys.refuseNearMisses(options.keySet());
     if (isFileWrite) {
-      IgnoredOptions.checkFiles(write);
+      IgnoredOptions.checkFiles(session, write);
     }
     if (!new SparkSettings(key -> session.conf().getOption(key).getOrElse(() -> ""))
         .isProtocolOurs()) {

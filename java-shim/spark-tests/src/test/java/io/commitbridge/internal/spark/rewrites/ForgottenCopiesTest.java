@@ -8,14 +8,19 @@ import java.util.List;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The session of these tests remembers only its latest copy. */
 class ForgottenCopiesTest extends RewriteScene {
-  private Dataset<Row> forgotten(String way) {
+  @BeforeEach
+  void shrinkMemory() {
     SessionMemory.of(spark).part(Copies.class, () -> new Copies(1));
+  }
+
+  private Dataset<Row> forgotten(String way) {
     Dataset<Row> old = through(way, read());
     spark.range(1).localCheckpoint();
     return old;
@@ -37,6 +42,25 @@ class ForgottenCopiesTest extends RewriteScene {
     overwrite(old.where("p = 1")).csv(path);
     overwrite(old).csv(path);
     assertEquals(List.of(1L, 2L), ids());
+  }
+
+  @Test
+  void anOlderPartitionThatAForgottenScanLeftOutIsNotMissed() throws IOException {
+    append(9, 3);
+    through("driver", read().where("p = 1"));
+    Dataset<Row> day = through("driver", read().where("p = 3"));
+    spark.range(1).localCheckpoint();
+    dynamic(day).csv(path);
+    assertEquals(List.of(1L, 2L, 9L), ids());
+  }
+
+  @Test
+  void anRddOfOtherFilesIsNotTakenForAForgottenOne() throws IOException {
+    values("(5, 5)").write().json(path + "-source");
+    forgotten("rdd");
+    append(9, 1);
+    overwrite(through("rdd", spark.read().schema(SCHEMA).json(path + "-source"))).csv(path);
+    assertEquals(List.of(5L), ids());
   }
 
   @Test

@@ -158,7 +158,7 @@ class IndirectReadsTest extends RewriteScene {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"checkpoint", "driver"})
+  @ValueSource(strings = {"checkpoint", "files", "driver"})
   void theOnlyCopyIsPublishedBesideAnAppend(String way) throws IOException {
     Dataset<Row> old = through(way, read());
     FileUtil.fullyDelete(directory.toFile());
@@ -189,19 +189,29 @@ class IndirectReadsTest extends RewriteScene {
 
   @Test
   void theOnlyCopyIsPublishedBesideTheFileOfAnotherProgram() throws IOException {
-    Dataset<Row> old = through("files", read());
+    Dataset<Row> old = through("checkpoint", read());
     FileUtil.fullyDelete(directory.toFile());
     put("p=7/late.csv", 9);
     overwrite(old).csv(path);
     assertEquals(List.of(1L, 2L, 9L), ids());
   }
 
-  @Test
-  void localRowsAreNotMixedWithTheRewriteOfAnotherProgram() throws IOException {
-    read().collectAsList();
+  @ParameterizedTest
+  @ValueSource(strings = {"files", "driver"})
+  void aDoubtfulOnlyCopyIsNotMixedWithTheRewriteOfAnotherProgram(String way) throws IOException {
+    Dataset<Row> old = through(way, read());
     FileUtil.fullyDelete(directory.toFile());
     put("p=1/rewritten.csv", 1);
-    assertFails("STALE_READ", () -> overwrite(values("(5, 5)")).csv(path));
+    assertFails("STALE_READ", () -> overwrite(old).csv(path));
     assertEquals(List.of(1L), ids());
+  }
+
+  @Test
+  void theSessionsOwnOverwriteDoesNotMakeItsRowsTheOnlyCopy() throws IOException {
+    read().collectAsList();
+    overwrite(values("(5, 5)")).csv(path);
+    append(9, 5);
+    assertFails("STALE_READ", () -> overwrite(values("(5, 5), (9, 5)")).csv(path));
+    assertEquals(List.of(5L, 9L), ids());
   }
 }

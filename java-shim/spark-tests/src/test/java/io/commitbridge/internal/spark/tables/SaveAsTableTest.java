@@ -183,6 +183,19 @@ public class SaveAsTableTest {
   }
 
   @Test
+  void replaceWhereNeverLeavesADroppedTableWithoutRows() {
+    writer("select id, id p from range(2)").partitionBy("p").saveAsTable(name);
+    DataFrameWriter<Row> write =
+        writer("select 7L id, 1L p").partitionBy("p").option("replaceWhere", "p = 1");
+    spark.conf().set("commitbridge.schemes", "s3a");
+    assertFails("ignores replaceWhere", () -> write.saveAsTable(name));
+    assertEquals("[[0,0], [1,1]]", rows());
+    spark.conf().set("commitbridge.spark.save-as-table", false);
+    write.saveAsTable(name);
+    assertEquals("[[7,1]]", rows());
+  }
+
+  @Test
   void aRewriteKeepsTheMarkerIfATaskFails() {
     String path = table.expand("$here/db/t");
     writer("select 1L id").save(path);

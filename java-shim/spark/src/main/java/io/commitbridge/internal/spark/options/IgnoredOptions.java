@@ -11,6 +11,8 @@ import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkField;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.statement.RunningStatement;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -105,7 +107,7 @@ public final class IgnoredOptions {
   }
 
   /** Checks a write by path. The options of a write to a table are those stored with the table. */
-  public static void checkFiles(LogicalPlan plan) throws CommitbridgeException {
+  public static void checkFiles(SparkSession session, LogicalPlan plan) throws IOException {
     InsertIntoHadoopFsRelationCommand write = (InsertIntoHadoopFsRelationCommand) plan;
     if (write.catalogTable().isDefined()) {
       return;
@@ -114,13 +116,18 @@ public final class IgnoredOptions {
         .map(Tuple2::_1).collect(Collectors.toList());
     UnknownKeys.refuseNearMisses(names);
     if (write.mode() == SaveMode.Overwrite
-        && names.stream().anyMatch("replaceWhere"::equalsIgnoreCase)) {
-      throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The overwrite of "
-          + write.outputPath() + " did not start, because Spark ignores replaceWhere for plain"
-          + " files, and would also delete rows outside that condition. Name the partitions"
-          + " instead, as in .option(\"partitionOverwriteMode\", \"dynamic\").option(\""
-          + ConfKeys.REPLACE_PARTITIONS + "\", \"day=1,day=2\")");
+        && names.stream().anyMatch(ReplacePartitions::isReplaceWhere)
+        && !hasLostOldRows(session, write)) {
+      throw ReplacePartitions.refusalOfReplaceWhere(write.outputPath());
     }
+  }
+
+  /** After Spark's own drop of a table, a refusal would leave neither the old nor the new rows. */
+  private static boolean hasLostOldRows(
+      SparkSession session, InsertIntoHadoopFsRelationCommand write) throws IOException {
+    return new RunningStatement(session).overwritesTable() && !write.outputPath()
+        .getFileSystem(Catalogs.state(session).newHadoopConfWithOptions(write.options()))
+        .exists(write.outputPath());
   }
 
   /** Checks the root of an analyzed plan that is neither a file source write nor a Hive insert. */

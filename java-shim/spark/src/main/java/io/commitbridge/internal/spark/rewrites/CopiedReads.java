@@ -48,7 +48,7 @@ final class CopiedReads {
 
   /** Whether only the columns of local data suggest that the input has rows of the table. */
   boolean isPresumed() {
-    return copies.keySet().stream().allMatch(copy -> copy.columns != null || copy.author == null);
+    return copies.keySet().stream().allMatch(copy -> copy.columns != null);
   }
 
   List<ScanScope> scopes() {
@@ -65,7 +65,8 @@ final class CopiedReads {
     extents.values().forEach(reads::addExtents);
     DirectoryReads present = replaced.filesAround(reads.places());
     isOnlyCopy = copies.values().iterator().next().stream()
-        .anyMatch(scan -> scan.hasLostDirectory(replaced.places, present));
+        .anyMatch(scan -> scan.hasLostDirectory(replaced.places, present)
+            && present.files().noneMatch(file -> own.hasOverwritten(file) && !scan.hasSeen(file)));
     Predicate<FinishedJob> mayDelete = own.undoable(extents.keySet().stream()
         .flatMap(scan -> scan.withFiles.stream()).collect(Collectors.toSet()), present)
         .or(own::isRepeated);

@@ -97,10 +97,9 @@ final class Copies {
     List<Copy> ofRdds = new ArrayList<>();
     rdds.all.stream().map(byRdd::get).filter(copy -> copy != null && copy.author.isSameAs(author))
         .forEach(ofRdds::add);
-    rdds.queries.forEach(query -> ofQuery(query, author).ifPresent(ofRdds::add));
+    rdds.queries.forEach(query -> ofRdds.addAll(ofQuery(query, author)));
     rdds.hadoopScans.forEach((scan, files) -> {
-      Copy copy = new Copy(author, Collections.singletonList(scan),
-          ofFiles(new Places(Collections.emptyList()), files, author));
+      Copy copy = new Copy(author, Collections.singletonList(scan), ofNames(files, author));
       copy.number = ++added;
       ofRdds.add(copy);
     });
@@ -115,12 +114,7 @@ final class Copies {
    * program has moved those files. Without such names, the latest write to that place counts.
    */
   private Set<Copy> ofFiles(Places roots, List<FileStatus> files, WriteAuthor author) {
-    Set<Copy> named = new HashSet<>();
-    for (String id : files.stream().map(FinishedJob::idIn).collect(Collectors.toSet())) {
-      if (byId.containsKey(id) ? byId.get(id).author.isSameAs(author) : forgotten.mayHave(id)) {
-        named.add(byId.getOrDefault(id, forgotten.copy));
-      }
-    }
+    Set<Copy> named = ofNames(files, author);
     if (!named.isEmpty()) {
       return named;
     }
@@ -133,11 +127,31 @@ final class Copies {
             .orElse(named);
   }
 
+  private Set<Copy> ofNames(List<FileStatus> files, WriteAuthor author) {
+    Set<Copy> named = new HashSet<>();
+    for (String id : files.stream().map(FinishedJob::idIn).collect(Collectors.toSet())) {
+      if (byId.containsKey(id) ? byId.get(id).author.isSameAs(author) : forgotten.mayHave(id)) {
+        named.add(byId.getOrDefault(id, forgotten.copy));
+      }
+    }
+    return named;
+  }
+
   /** Spark makes the RDD of a query right after it has planned that query. */
-  private Optional<Copy> ofQuery(RddLineage.Query query, WriteAuthor author) {
-    Optional<Copy> found = all.stream().filter(copy -> copy.rddId < query.rddId
-        && copy.author.isSameAs(author) && copy.explains(query.firstFile)).findFirst();
-    return found.isPresent() || !forgotten.mayHaveRdd() ? found : Optional.of(forgotten.copy);
+  private Set<Copy> ofQuery(RddLineage.Query query, WriteAuthor author) {
+    List<Copy> earlier =
+        all.stream().filter(copy -> copy.rddId < query.rddId).collect(Collectors.toList());
+    for (Copy copy : earlier) {
+      if (copy.author.isSameAs(author) && copy.explains(query.firstFile)) {
+        return Collections.singleton(copy);
+      }
+    }
+    // The record of this RDD can only be forgotten if all earlier ones are.
+    if (!earlier.isEmpty() || !query.firstFile.isPresent()) {
+      return Collections.emptySet();
+    }
+    return forgotten.mayHaveRddOf(query.firstFile.get()) ? Collections.singleton(forgotten.copy)
+        : ofNames(Collections.singletonList(query.firstFile.get()), author);
   }
 
   private Set<Copy> collected(Collection<Set<String>> columns, WriteAuthor author) {
@@ -161,8 +175,12 @@ final class Copies {
         .collect(Collectors.toList());
   }
 
+  boolean standsForForgotten(Copy copy) {
+    return copy == forgotten.copy;
+  }
+
   synchronized List<EarlierScan> scansOf(Copy copy, Place destination) {
-    return copy == forgotten.copy ? forgotten.scansOf(destination) : copy.scans;
+    return standsForForgotten(copy) ? forgotten.scansOf(destination) : copy.scans;
   }
 
   /** Whether a write of this session has read nothing but these sources. */

@@ -16,7 +16,8 @@ final class EarlierScan {
   final ScanScope scope;
   /** The directories in which it has found rows. */
   final Set<Place> withFiles;
-  final long newestMs;
+  final long recordedMs;
+  private final long newestMs;
   /** Null if the scan has been forgotten. Each file that is not newer then counts as seen. */
   private final long[] hashes;
   private final boolean hasLengths;
@@ -25,6 +26,7 @@ final class EarlierScan {
       boolean hasLengths) {
     this.scope = scope;
     this.hasLengths = hasLengths;
+    recordedMs = System.currentTimeMillis();
     withFiles = read.stream().filter(DirectoryReads::mayHaveRows).map(Place::around)
         .collect(Collectors.toSet());
     List<FileStatus> files = new ArrayList<>(read);
@@ -38,9 +40,10 @@ final class EarlierScan {
   }
 
   /** Stands for a forgotten scan. */
-  EarlierScan(ScanScope scope, long newestMs) {
+  EarlierScan(ScanScope scope, long recordedMs) {
     this.scope = scope;
-    this.newestMs = newestMs;
+    this.recordedMs = recordedMs;
+    newestMs = 0;
     withFiles = Collections.emptySet();
     hashes = null;
     hasLengths = false;
@@ -58,7 +61,7 @@ final class EarlierScan {
   /** Whether the scan has listed this version of the file. */
   boolean hasSeen(FileStatus file) {
     if (isForgotten()) {
-      return file.getModificationTime() <= newestMs;
+      return !SeveralPaths.isAfter(file, recordedMs);
     }
     boolean isRewritten = hasLengths && QueryReads.hasComparableDates(Place.of(file.getPath()))
         && file.getModificationTime() - newestMs >= OwnWrites.DATE_PRECISION_MS
@@ -68,7 +71,7 @@ final class EarlierScan {
 
   /** Whether a replaced directory has lost all files that the scan has read there. */
   boolean hasLostDirectory(Places replaced, DirectoryReads present) {
-    return isForgotten() ? newestMs > 0 && present.files().noneMatch(this::hasSeen)
+    return isForgotten() ? present.files().noneMatch(this::hasSeen)
         : withFiles.stream().filter(replaced::holds)
             .anyMatch(place -> present.filesIn(place).values().stream().noneMatch(this::hasSeen));
   }

@@ -11,18 +11,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.FileStatus;
 
 /**
- * What is left of the copies that a session had to forget: which tables they came from, and how
- * old each table's files were. It errs towards a check, so that forgetting never turns one off.
+ * What is left of the copies that a session had to forget: which tables they came from, and
+ * when. It errs towards a check, so that forgetting never turns one off.
  */
 final class ForgottenCopies {
   private static final int MAX_TABLES = 10_000;
 
   /** Stands for each forgotten copy. It is older than all others. */
   final Copy copy = new Copy(null, Collections.emptyList(), Collections.emptyList());
-  /** The date of the newest file that all forgotten scans of a directory can have seen. */
-  private final Map<Place, Long> newestMs = new HashMap<>();
+  /** The time of the earliest forgotten scan of each directory. */
+  private final Map<Place, Long> earliestMs = new HashMap<>();
   /** The IDs, places and columns by which a query could find those copies. */
   private BloomFilter<CharSequence> names;
   private boolean hasRdd;
@@ -33,17 +34,21 @@ final class ForgottenCopies {
       old.inputs = Collections.emptyList();
       return;
     }
-    chain.forEach(each -> each.scans.forEach(scan -> scan.scope.roots().forEach(root -> newestMs
-        .merge(newestMs.size() < MAX_TABLES ? root : Place.ANYWHERE, scan.newestMs, Math::min))));
+    chain.forEach(each -> each.scans.forEach(this::add));
     if (names == null) {
       names = BloomFilter.create(Funnels.unencodedCharsFunnel(), 200_000, 0.000_1);
     }
     Stream.of(old.id, old.place, old.columns).filter(Objects::nonNull)
         .forEach(name -> names.put(name.toString()));
-    hasRdd |= old.isReturned();
+    hasRdd |= old.isReturned() && old.columns == null;
     // Later copies and checkpoints may still refer to it.
     old.scans = Collections.emptyList();
     old.inputs = Collections.singleton(copy);
+  }
+
+  private void add(EarlierScan scan) {
+    scan.scope.roots().forEach(root -> earliestMs.merge(
+        earliestMs.size() < MAX_TABLES ? root : Place.ANYWHERE, scan.recordedMs, Math::min));
   }
 
   /** Whether a forgotten copy may have this ID, this place or these columns. */
@@ -51,13 +56,14 @@ final class ForgottenCopies {
     return names != null && names.mightContain(name.toString());
   }
 
-  boolean mayHaveRdd() {
-    return hasRdd;
+  boolean mayHaveRddOf(FileStatus file) {
+    return hasRdd && (earliestMs.containsKey(Place.ANYWHERE)
+        || Place.around(file).nearestIn(earliestMs.keySet()) != null);
   }
 
   List<EarlierScan> scansOf(Place destination) {
-    return newestMs.keySet().stream().filter(destination::overlaps)
-        .map(root -> new EarlierScan(new ScanScope(root), newestMs.get(root)))
+    return earliestMs.keySet().stream().filter(destination::overlaps)
+        .map(root -> new EarlierScan(new ScanScope(root), earliestMs.get(root)))
         .collect(Collectors.toList());
   }
 }

@@ -65,6 +65,11 @@ public final class OwnWrites {
         .reduce((earlier, later) -> later).orElse(null);
   }
 
+  boolean hasOverwritten(FileStatus file) {
+    FinishedJob writer = writerOf(file);
+    return writer != null && writer.replaces;
+  }
+
   /** Whether one of these writes has replaced the directory, or a part of its table. */
   boolean mayHaveReplaced(Place place) {
     return Stream.concat(named.values().stream(), unnamed.stream())

@@ -67,8 +67,10 @@ final class QueryCopies {
           scan -> scan.filesIn(Place.around(file)).containsKey(file.getPath().getName()))));
       scopes.addAll(copied.scopes());
       stale.addAll(copied.stale);
-      if (copied.isOnlyCopy && onlyCopy != OnlyCopy.YES) {
-        onlyCopy = copied.isPresumed() ? OnlyCopy.PERHAPS : OnlyCopy.YES;
+      // An input that starts with a forgotten copy may have no rows of the lost directory at all.
+      Copy latest = input.getKey().get(0);
+      if (copied.isOnlyCopy && onlyCopy != OnlyCopy.YES && !copies.standsForForgotten(latest)) {
+        onlyCopy = latest.place != null || copied.isPresumed() ? OnlyCopy.PERHAPS : OnlyCopy.YES;
       }
     }
   }

@@ -218,8 +218,8 @@ final class QueryReads {
         continue;
       }
       mayHaveOnlyCopy |= scan.isCached;
-      boolean isOnlyCopy =
-          scan.isCached && Collections.disjoint(now.keySet(), reads.filesIn(place).keySet());
+      boolean isOnlyCopy = scan.isCached && now.values().stream().noneMatch(own::hasOverwritten)
+          && Collections.disjoint(now.keySet(), reads.filesIn(place).keySet());
       if (!keepsNewFiles
           && (isOnlyCopy || now.values().stream().allMatch(file -> own.writerOf(file) != null))) {
         onlyCopy = isOnlyCopy ? OnlyCopy.YES : onlyCopy;

@@ -102,7 +102,8 @@ final class Refusals {
     }
     if (!reads.copies.stale.isEmpty()) {
       return "The query reads a checkpoint, an RDD or files that this session has made from the"
-          + " table, so make that copy again. To restore it and delete the newer rows, "
+          + " table, so make that copy again. But if the program has deleted the table's old files,"
+          + " append the copy instead. To restore it and delete the newer rows, "
           + SWITCH_OFF;
     }
     boolean isByName = reads.named.stream().anyMatch(scan -> scan.source.table.isPresent());

@@ -6,6 +6,7 @@ import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkFrame;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.spark.scans.ScanSource.Kind;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -42,7 +43,8 @@ final class ReturnedQuery {
    */
   static Optional<ReturnedQuery> of(LogicalPlan plan, LogicalPlan statement) {
     if (plan.isStreaming() || !has(plan, "LogicalRelation", "DataSourceV2ScanRelation",
-        "InMemoryRelation", "LogicalRDD") || has(plan, "LogicalQueryStage")) {
+        "HiveTableRelation", "InMemoryRelation", "LogicalRDD")
+        || has(plan, "LogicalQueryStage")) {
       return Optional.empty();
     }
     if (SparkFrame.RDD.isOnStack() || SparkFrame.PYTHON_RDD.isOnStack()) {
@@ -56,7 +58,10 @@ final class ReturnedQuery {
         : Optional.empty();
   }
 
-  void record(SparkSession session, Configuration conf) {
+  void record(SparkSession session, Configuration conf) throws IOException {
+    if (columns != null) {
+      HiveListing.addTo(plan, session, conf);
+    }
     List<ExecutedScan> scans = new ArrayList<>();
     addScans(plan, conf, scans);
     Copies copies = Copies.of(session);
@@ -80,6 +85,9 @@ final class ReturnedQuery {
       if (node instanceof InMemoryRelation) {
         QueryInputs.originOf(((InMemoryRelation) node).cachedPlan())
             .ifPresent(origin -> addScans(origin, conf, scans));
+      } else if (source != null && source.kind == Kind.HIVE) {
+        scans.add(
+            new ExecutedScan(source, HiveListing.filesOf(node), Collections.emptyList(), false));
       } else if (source != null && (source.kind == Kind.LISTED || source.kind == Kind.CATALOG
           && source.roots.stream().anyMatch(root -> Destination.isBridged(root, conf)))) {
         scans.add(new ExecutedScan(source,

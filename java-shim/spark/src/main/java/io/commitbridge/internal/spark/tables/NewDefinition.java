@@ -4,6 +4,7 @@ import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.settings.KeepNewFiles;
 import io.commitbridge.internal.settings.ObjectOptions;
+import io.commitbridge.internal.settings.ReplacePartitions;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.store.Stores;
 import java.io.IOException;
@@ -79,6 +80,9 @@ public final class NewDefinition {
     if (KeepNewFiles.isSet(conf)) {
       throw KeepNewFiles.refusal(
           name, "saveAsTable would drop the table first: " + reason + ". Use insertInto");
+    }
+    if (table.storage().properties().keysIterator().exists(ReplacePartitions::isReplaceWhere)) {
+      throw ReplacePartitions.refusalOfReplaceWhere(name);
     }
     if (!isBridged()) {
       ObjectOptions.refuseFileName(location, conf);
