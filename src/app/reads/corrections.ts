@@ -36,6 +36,8 @@ interface JobChanges {
   addsElsewhere: boolean;
 }
 
+/** A store refuses the signatures of a client whose clock is further off. */
+const maxSkewMs = 900_000;
 /** A record can have tens of megabytes. */
 const readConcurrency = 8;
 /** The length of the dash and the UUID that end the name of a server's temporary file. */
@@ -141,17 +143,22 @@ export class Corrections {
       for (const file of files) if (publishedRemover(file[0], job) === undefined) yield file;
     }
     for (const file of listed) {
-      const [uri, , modifiedMs] = file;
+      const [uri] = file;
       if (isBeingWritten(uri) && this.isChanged(uri.slice(0, -temporarySuffixLength))) continue;
       const adder = this.#jobThat('add', uri)?.job;
       if (adder !== undefined && !this.publishedEarlier.has(adder) && !foreign.has(uri)) continue;
       const remover = publishedRemover(uri, adder);
-      // A file that is younger than the record is not the one that its job deletes.
-      if (remover === undefined || modifiedMs > remover.writtenMs + dateToleranceMs) yield file;
+      if (remover === undefined || this.#isYounger(file, remover)) yield file;
     }
   }
 
-  /** Finds the files that another program has written under the names of an unpublished job. */
+  /** Such a file is not the one that the job deletes. On a disk, an old file may have any date. */
+  #isYounger([, , modifiedMs]: FoundFile, { writtenMs }: ListedChange): boolean {
+    const isInFuture = modifiedMs > this.ctx.clock.nowMs() + maxSkewMs;
+    return modifiedMs > writtenMs + dateToleranceMs && !isInFuture;
+  }
+
+  /** Finds the files that another program has written under the names of an unpublished job. @throws Disturbed */
   async #findForeign(listed: Iterable<FoundFile>, published: Published): Promise<TextSet> {
     const foreign = new TextSet();
     const doubtful: string[] = [];
@@ -160,12 +167,19 @@ export class Corrections {
       const adder = uniqueName.test(uri) ? undefined : this.#jobThat('add', uri);
       if (adder !== undefined && !published.has(adder.job)) doubtful.push(uri);
     }
+    const sizes = new Map<string, number>();
+    let ownFiles = 0;
     await eachLimit(doubtful, this.ctx.options.recordConcurrency, async (uri) => {
       const file = parseUri(uri, 'uri');
       const found = await headOrList(this.ctx.readRoots.storeOf(file), file);
-      if (found !== undefined && found.denial === undefined && !(commitbridgeIdName in found.metadata))
-        foreign.add(uri);
+      if (found === undefined || found.denial !== undefined) return;
+      if (commitbridgeIdName in found.metadata) ownFiles++;
+      else sizes.set(uri, found.sizeBytes);
     });
+    // A gateway may drop all metadata. Only another size then shows that the job has not written a file.
+    for (const { job, files } of ownFiles === 0 && sizes.size > 0 ? this.#recent : [])
+      for (const [uri, sizeBytes] of files) if (sizes.get(uri) === sizeBytes) throw new Disturbed(job);
+    for (const uri of sizes.keys()) foreign.add(uri);
     return foreign;
   }
 

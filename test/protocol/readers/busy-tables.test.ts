@@ -86,6 +86,13 @@ describe('the files of another program', () => {
     expect(await listed()).toEqual(['a', 'b']);
   });
 
+  it("are not told from a dead job's own if they have its sizes, and the store shows no metadata", async () => {
+    await (await table.job(['a', 'b'], append)).dieHalfway();
+    const { body } = (await memory.get({ bucket, key: 't/a' }))!;
+    await memory.put({ bucket, key: 't/a' }, body, {});
+    await expect(listed()).rejects.toMatchObject({ reason: 'CONCURRENT_OPERATION' });
+  });
+
   it('are listed under the names that a dead job was to delete', async () => {
     await put('t/old');
     await (await table.job(['a'], replace)).dieAt(({ op }) => op === 'delete' || op === 'sendDeleteMany');
@@ -95,6 +102,14 @@ describe('the files of another program', () => {
     await put('t/old');
     expect(await listed()).toEqual(['old']);
   });
+});
+
+it('a file that a dead job was to delete is left out although its date is in the future', async () => {
+  advance(86_400_000);
+  await put('t/old');
+  advance(-86_400_000);
+  await (await table.job(['a'], replace)).dieAt(({ op }) => op === 'delete' || op === 'sendDeleteMany');
+  expect(await listed()).toEqual(['a']);
 });
 
 describe('a caller that has its own listing', () => {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { expect, it, onTestFinished } from 'vitest';
 import { runJob } from '../../../../src/index.js';
 import type { Daemon } from '../../../support/daemon/daemon.js';
@@ -75,6 +76,8 @@ export function defaultReads(stage: () => Stage): void {
     await stage().sql(
       `create table died_serde (id int) partitioned by (p int) stored as textfile location '${uri('died/table')}'`,
       'alter table died_serde add partition (p = 0) partition (p = 1)',
+      `create table died_link (id int) partitioned by (p int) stored as textfile location '${uri('died/link')}'`,
+      `alter table died_link add partition (p = 0) location '${uri('died/table/p=0')}'`,
     );
     const daemon = await daemonFor(stage().access, 'died', { recovery: { enabled: false } });
     const conf = { 'commitbridge.endpoints': daemon.endpoint };
@@ -110,11 +113,12 @@ export function defaultReads(stage: () => Stage): void {
     const withOption = view('died/table').replace(/\)$/, ", 'fs.s3a.readahead.range' '1K')");
     const uncorrected = [
       ...['', ' where p = 1'].map((filter) => `select * from died_serde${filter}`),
+      ...['', ' where p = 0'].map((filter) => `select * from died_link${filter}`),
       withOption,
       'select * from v',
       `select * from text.\`${uri('died/table/*/*.csv')}\``,
     ];
-    expect(await outcomes(conf, ...uncorrected)).toEqual([refusal, refusal, refusal]);
+    expect(await outcomes(conf, ...uncorrected)).toEqual(Array.from({ length: 5 }, () => refusal));
 
     const denied = stage().observer.on({ kind: 'list', key: /^\.state-of-died\// }, () => ({
       do: 'respond',
@@ -125,6 +129,38 @@ export function defaultReads(stage: () => Stage): void {
     expect(await rows(conf, `${byName} where p = 0`)).toHaveLength(2);
     expect(await outcomes(conf, byName, byName, ...byPath)).toEqual([
       expect.stringContaining('neither the daemon nor Spark can read its job state'),
+    ]);
+  });
+
+  it('a scan that the daemon cannot correct waits for a running commit', async () => {
+    await create('awaited', 'awaited/table');
+    const daemon = await daemonFor(stage().access, 'awaited');
+    const conf = { 'commitbridge.endpoints': daemon.endpoint };
+    let round = 0;
+    /** Ends a half visible overwrite once the query has asked for the unfinished jobs a few times. */
+    async function besideCommit<T>(query: () => Promise<T>): Promise<T> {
+      const name = `${++round}-${randomUUID()}.csv`;
+      const lastFile = new Gate(stage().observer, { kind: 'put', key: `awaited/table/p=1/${name}` });
+      onTestFinished(() => lastFile.open());
+      const files = { [`p=0/${name}`]: `${round}0`, [`p=1/${name}`]: `${round}1` };
+      const written = write('awaited/table', files, daemon, true);
+      await expect.poll(() => stage().files('awaited/table')).toContain(`p=0/${name}`);
+      const since = stage().observer.lastSeq;
+      const result = query();
+      const asked = { kind: 'get', key: /^\.state-of-awaited\/\.changes\// } as const;
+      await expect.poll(() => stage().observer.select(asked, since).length).toBeGreaterThan(8);
+      lastFile.open();
+      await written;
+      return result;
+    }
+
+    const withOption = view('awaited/table').replace(/\)$/, ", 'fs.s3a.readahead.range' '1K')");
+    expect(await besideCommit(() => rows(conf, withOption, 'select id from v'))).toEqual(['[10]', '[11]']);
+    const skipping = { ...conf, 'spark.sql.files.ignoreMissingFiles': 'true' };
+    expect(await besideCommit(() => rows(skipping, 'select id from awaited'))).toEqual(['[20]', '[21]']);
+    const ofFiles = `select * from text.\`${uri('awaited/table/*/*.csv')}\``;
+    expect(await besideCommit(() => outcomes(conf, ofFiles))).toEqual([
+      expect.stringContaining('from a new DataFrame'),
     ]);
   });
 

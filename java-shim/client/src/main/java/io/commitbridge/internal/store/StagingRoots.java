@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,10 +19,12 @@ import org.apache.hadoop.fs.Path;
 
 /** Finds the job state of a directory without asking a daemon. */
 final class StagingRoots {
+  private static final int MAX_SEARCHES = 32;
   /** What each group of daemons has last said about its roots. It holds for all their callers. */
   private static final Map<List<String>, Map<Place, Path>> NAMED = new ConcurrentHashMap<>();
 
   private final Map<Place, Path> named;
+  private final Map<Path, Boolean> existing = new HashMap<>();
   private final Configuration conf;
 
   StagingRoots(Settings settings, Configuration conf) {
@@ -34,11 +37,26 @@ final class StagingRoots {
   }
 
   /**
-   * Returns the staging root that a daemon has named, or else the nearest.
+   * Returns the directories of each staging root.
    *
-   * @throws FileNotFoundException if there is none
+   * @throws FileNotFoundException if none of them has one
    */
-  List<Path> of(Path directory) throws IOException {
+  Map<Path, List<Path>> group(List<Path> directories) throws IOException {
+    Map<Path, List<Path>> groups = new HashMap<>();
+    for (Path directory : directories) {
+      for (Path staging : of(directory)) {
+        groups.computeIfAbsent(staging, any -> new ArrayList<>()).add(directory);
+      }
+    }
+    if (groups.isEmpty()) {
+      throw new FileNotFoundException(
+          "no directory above " + directories.get(0) + " has a staging root");
+    }
+    return groups;
+  }
+
+  /** Returns the staging root that a daemon has named, or else the nearest. */
+  private List<Path> of(Path directory) throws IOException {
     Place root = Place.of(directory).nearestIn(named.keySet());
     if (root != null) {
       // The daemon has its own spelling of a bucket, for which Hadoop may have no connector.
@@ -52,7 +70,12 @@ final class StagingRoots {
     FileSystem fs = directory.getFileSystem(conf);
     for (Path above = directory; above != null; above = above.getParent()) {
       Path staging = new Path(above, ".commitbridge/jobs");
-      if (!above.getName().contains("=") && fs.exists(staging)) {
+      // A scan may have thousands of directories. The later ones use what was found so far.
+      if (!existing.containsKey(staging) && existing.size() < MAX_SEARCHES
+          && !above.getName().contains("=")) {
+        existing.put(staging, fs.exists(staging));
+      }
+      if (existing.getOrDefault(staging, false)) {
         return Arrays.asList(staging);
       }
     }
@@ -63,9 +86,6 @@ final class StagingRoots {
       for (FileStatus each : JobState.children(fs, new Path(state, "commitbridge"))) {
         ofUser.add(each.getPath());
       }
-    }
-    if (ofUser.isEmpty()) {
-      throw new FileNotFoundException("no directory above " + directory + " has a staging root");
     }
     return ofUser;
   }

@@ -112,14 +112,14 @@ public final class Stores {
     }
   }
 
-  /** Returns the partly visible jobs in some directories of one table, without the daemon. */
+  /** Returns the partly visible jobs in the directories of one scan, without the daemon. */
   public List<UnfinishedJob> unfinishedJobsInStore(List<Path> directories) throws IOException {
     try {
       return connector(directories.get(0)).use(any -> {
-        JobState state = new JobState(directories, conf);
         List<UnfinishedJob> jobs = new ArrayList<>();
-        for (Path staging : new StagingRoots(settings, conf).of(directories.get(0))) {
-          jobs.addAll(state.unfinishedIn(staging));
+        for (Map.Entry<Path, List<Path>> staging
+            : new StagingRoots(settings, conf).group(directories).entrySet()) {
+          jobs.addAll(new JobState(staging.getValue(), conf).unfinishedIn(staging.getKey()));
         }
         return jobs;
       });

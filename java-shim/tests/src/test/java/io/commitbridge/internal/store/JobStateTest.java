@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import org.apache.hadoop.conf.Configuration;
@@ -69,14 +70,21 @@ class JobStateTest {
   }
 
   @Test
+  void eachDirectoryIsLookedUpInItsOwnStagingRoot() throws IOException {
+    write("t/p=0/new");
+    write("other/" + STAGING + ".staging-root");
+    assertEquals(1, jobsIn("other", "t"));
+  }
+
+  @Test
   void unreadableRecordIsAnError() throws IOException {
     write(STAGING + "job/0/outcome.json", "[]");
     assertThrows(IOException.class, () -> jobsIn("t"));
   }
 
-  private int jobsIn(String directory) throws IOException {
-    return Stores.impatient(conf)
-        .unfinishedJobsInStore(Arrays.asList(new Path("file:" + lake, directory))).size();
+  private int jobsIn(String... directories) throws IOException {
+    return Stores.impatient(conf).unfinishedJobsInStore(Arrays.stream(directories)
+        .map(it -> new Path("file:" + lake, it)).collect(Collectors.toList())).size();
   }
 
   private String change(String kind, String file) {

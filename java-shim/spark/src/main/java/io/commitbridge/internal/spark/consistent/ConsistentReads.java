@@ -109,8 +109,8 @@ public final class ConsistentReads {
         boolean isCorrected = scan != null && !scan.hasGap()
             && !chosen.getOrDefault(scan, Listing.NONE).hasFailedFor(scan);
         ScanSource source = scan == null ? sources.get(node) : scan.source;
-        if (!isCorrected && !node.isStreaming() && guard.check(source)) {
-          source.index.ifPresent(FileIndex::refresh);
+        if (!isCorrected && !node.isStreaming() && guard.check(source, plan)) {
+          refresh(source);
           isOutdated |= source.index.isPresent();
         }
       }
@@ -118,6 +118,16 @@ public final class ConsistentReads {
         return withFiles(plan, scans, chosen);
       }
     }
+  }
+
+  /** Spark would not expand a glob again, and would take a missing file for an empty directory. */
+  private static void refresh(ScanSource source) throws CommitbridgeException {
+    if (source.roots.stream().anyMatch(source::isFile)) {
+      throw new CommitbridgeException("CONCURRENT_OPERATION", "The files of this read, such as "
+          + source.roots.get(0) + ", were listed while their directory held a part of a job. Run"
+          + " the query again, from a new DataFrame or view");
+    }
+    source.index.ifPresent(FileIndex::refresh);
   }
 
   private LogicalPlan withFiles(LogicalPlan plan, Map<LogicalPlan, FileScan> scans,

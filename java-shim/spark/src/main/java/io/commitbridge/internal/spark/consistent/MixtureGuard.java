@@ -5,11 +5,15 @@ import io.commitbridge.internal.daemon.CommittedFiles;
 import io.commitbridge.internal.daemon.FailureKind;
 import io.commitbridge.internal.daemon.Retry;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.Place;
+import io.commitbridge.internal.spark.internals.Plans;
+import io.commitbridge.internal.spark.internals.SparkMethod;
 import io.commitbridge.internal.spark.scans.ScanPartitions;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.store.Stores;
 import io.commitbridge.proto.v1.UnfinishedJob;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +26,8 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +40,7 @@ final class MixtureGuard {
   /** A running commit renews its entry in the queue within this time. */
   private static final long STALL_MS = 10_000;
   private static final long MAX_WAIT_MS = 60_000;
+  private static final int MAX_PARTITIONS = 10_000;
 
   private final SparkSession session;
   private final SessionReads state;
@@ -54,7 +61,7 @@ final class MixtureGuard {
 
   /** Judges a listing that Spark has just made, without waiting. */
   void judge(ScanSource source) throws IOException {
-    boolean isWhole = isWhole(source);
+    boolean isWhole = isWhole(source, source.directories());
     listingOf(source).ifPresent(listing -> state.verdicts.put(listing, isWhole));
   }
 
@@ -63,12 +70,12 @@ final class MixtureGuard {
    *
    * @return true if Spark's listing may have a part of a job that has ended since
    */
-  boolean check(ScanSource source) throws IOException {
+  boolean check(ScanSource source, LogicalPlan query) throws IOException {
     if (hasPassed(source)) {
       return false;
     }
     boolean wasMixed = listingOf(source).filter(state.verdicts::containsKey).isPresent();
-    boolean isWhole = isWhole(source);
+    boolean isWhole = isWhole(source, directoriesOf(source, query));
     listingOf(source).ifPresent(listing -> state.verdicts.put(listing, isWhole && !wasMixed));
     if (isWhole) {
       return wasMixed;
@@ -82,7 +89,7 @@ final class MixtureGuard {
           + " cannot correct this scan. If that job has died, end it with "
           + stuck.get().getRepairCommand());
     }
-    return !jobs.isEmpty();
+    return wasMixed || !jobs.isEmpty();
   }
 
   /** A scan that skips missing files must not list the old files that a commit will delete. */
@@ -98,13 +105,35 @@ final class MixtureGuard {
         ? Optional.of(source.listed().leafFiles()) : Optional.empty();
   }
 
-  private boolean isWhole(ScanSource source) throws IOException {
+  /**
+   * A partition may lie outside its table, and the whole table may be far larger than the selected
+   * partitions. The catalog is not asked for all of them if a join may still select some.
+   */
+  private List<Path> directoriesOf(ScanSource source, LogicalPlan query) {
+    if (!source.partitionedTable().isPresent() || source.isPruned()
+        || bridged(source.roots).isEmpty() || source.filters.isEmpty() && mayPruneLater(query)) {
+      return source.directories();
+    }
+    List<Path> partitions = new ArrayList<>(ScanPartitions.directories(source, session));
+    if (source.filters.isEmpty() || partitions.size() > MAX_PARTITIONS) {
+      partitions.removeIf(it -> Place.of(it).isWithin(Place.of(source.roots.get(0))));
+      partitions.addAll(0, source.roots);
+    }
+    return partitions;
+  }
+
+  private static boolean mayPruneLater(LogicalPlan query) {
+    return Plans.nodes(query).stream()
+        .anyMatch(node -> node instanceof Join || !SparkMethod.SUBQUERIES.list(node).isEmpty());
+  }
+
+  private boolean isWhole(ScanSource source, List<Path> scanned) throws IOException {
     // A program that names one file has chosen it. Several may be the matches of a glob.
     if (source.kind == ScanSource.Kind.OTHER || source.infersSchema()
         || source.roots.size() == 1 && source.namesFiles()) {
       return true;
     }
-    List<Path> directories = bridged(source.directories());
+    List<Path> directories = bridged(scanned);
     try {
       return find(source, directories, UnfinishedJob::getPartlyVisible).isEmpty()
           || source.namesFiles() && lister.ask(source, directories, request -> request)

@@ -67,8 +67,9 @@ final class Outages {
   private static boolean isStillDown(DaemonClient client, Path directory, FailureKind kind) {
     try {
       Retry.sleep(RETRY_INTERVAL_MS, "The wait for the daemon");
-      client.listCommittedFiles(Collections.singletonList(directory), request ->
-          request.setFailFast(true).setOnlyUnfinishedJobs(kind == FailureKind.DAEMON_DOWN));
+      // Only the job state is listed, so that one slow table does not prolong its bucket's outage.
+      client.listCommittedFiles(Collections.singletonList(directory),
+          request -> request.setFailFast(true).setOnlyUnfinishedJobs(true));
     } catch (IOException | IllegalArgumentException e) {
       if (FailureKind.of(e) == FailureKind.DAEMON_DOWN || FailureKind.of(e) == kind) {
         return true;
