@@ -107,6 +107,7 @@ const guaranteeScenarios = [
   'dead job,',
   'key,',
   'lost update,',
+  'named partitions,',
 ].map((start) => `--only=${start}`);
 
 /**
