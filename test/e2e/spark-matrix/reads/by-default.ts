@@ -97,6 +97,15 @@ export function defaultReads(stage: () => Stage): void {
     ]);
     expect(await rows({ ...conf, ...plainReads }, ...byPath)).toHaveLength(3);
 
+    const closed = { uri: uri('died'), store: 'main', staging: uri('.state-of-died/'), principals: [] };
+    const refusing = await daemonFor(stage().access, 'died', {
+      roots: [closed],
+      recovery: { enabled: false },
+    });
+    expect(await outcomes({ 'commitbridge.endpoints': refusing.endpoint }, byName, ...quiet)).toEqual([
+      refusal,
+    ]);
+
     await daemon.restart();
     const succeeds = async (): Promise<string[]> => outcomes(conf, byName);
     await expect.poll(succeeds).toEqual([]);
@@ -144,7 +153,7 @@ export function defaultReads(stage: () => Stage): void {
       onTestFinished(() => lastFile.open());
       const files = { [`p=0/${name}`]: `${round}0`, [`p=1/${name}`]: `${round}1` };
       const written = write('awaited/table', files, daemon, true);
-      await expect.poll(() => stage().files('awaited/table')).toContain(`p=0/${name}`);
+      await expect.poll(() => stage().files('awaited/table')).toContain(`p=0/${round}-UUID.csv`);
       const since = stage().observer.lastSeq;
       const result = query();
       const asked = { kind: 'get', key: /^\.state-of-awaited\/\.changes\// } as const;
