@@ -98,13 +98,10 @@ export function defaultReads(stage: () => Stage): void {
     expect(await rows({ ...conf, ...plainReads }, ...byPath)).toHaveLength(3);
 
     const closed = { uri: uri('died'), store: 'main', staging: uri('.state-of-died/'), principals: [] };
-    const refusing = await daemonFor(stage().access, 'died', {
-      roots: [closed],
-      recovery: { enabled: false },
-    });
-    expect(await outcomes({ 'commitbridge.endpoints': refusing.endpoint }, byName, ...quiet)).toEqual([
-      refusal,
-    ]);
+    const inItsPlace = { listen: [daemon.endpoint], roots: [closed], recovery: { enabled: false } };
+    const refusing = await daemonFor(stage().access, 'died', inItsPlace);
+    expect(await outcomes(conf, byName, ...quiet)).toEqual([refusal]);
+    await refusing.stop();
 
     await daemon.restart();
     const succeeds = async (): Promise<string[]> => outcomes(conf, byName);
