@@ -19,7 +19,7 @@ import {
   type Write,
 } from './documented-reasons.js';
 import { captured, isFile, tableLocation } from './facts.js';
-import { diffFromTable, takesCurrentFiles } from './mixed-listings.js';
+import { diffFromTable, holdOf, takesCurrentFiles } from './mixed-listings.js';
 import { dropsTable, isWrite, replacesCachedTable, type Program, type Statement } from './program.js';
 
 /** The outcome of an overwrite whose commit has named its reads, in addition to its other outcome. */
@@ -202,7 +202,7 @@ class Trial {
     for (const [number, frame] of (this.comparesFrames ? frames : []).entries()) {
       const cause = /FileNotFound|\[[A-Z_.]+]/.exec(frame.error ?? '')?.[0] ?? 'another error';
       outcomes.push(frame.error === undefined ? 'DataFrame compared' : `DataFrame fails in stock: ${cause}`);
-      if (frame.error !== undefined) continue;
+      if (frame.error !== undefined || mayReadRandomBytes(program, number, step.index)) continue;
       const { facts = [], error } = step.ours.frames?.[number] ?? { error: 'no result' };
       const isCurrent = takesCurrentFiles(
         { program, bridged, index: step.index, number },
@@ -312,4 +312,14 @@ function jobsOf({ sql = '' }: Statement): number {
 function isWarning(line: string): boolean {
   // A warning about a scan or about unchecked reads says nothing about how the write was committed.
   return line.startsWith('WARN ') && !line.includes('does not cover the scan') && !isUncheckedWarning(line);
+}
+
+/**
+ * A DataFrame of a Hive table keeps its SerDe if the table gets another format. These two formats have a random sync
+ * marker, so two runs of stock Spark find different line breaks in their files.
+ */
+function mayReadRandomBytes({ statements }: Program, frame: number, index: number): boolean {
+  const hold = holdOf(statements, frame);
+  const later = hold?.source === 'name' ? statements.slice(hold.at + 1, index + 1) : [];
+  return later.some(({ sql = '' }) => /(stored as|fileformat) (sequencefile|rcfile)/.test(sql));
 }

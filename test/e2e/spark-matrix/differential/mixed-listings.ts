@@ -24,7 +24,7 @@ export function takesCurrentFiles(
   stock: string[],
   changes: string[],
 ): boolean {
-  const hold = statements.flatMap(({ holds = [] }, at) => holds.map((source) => ({ source, at })))[number];
+  const hold = holdOf(statements, number);
   if (hold?.source !== 'name' || conf[consistentReadsKey] !== 'true') return false;
   const written = captured(changes, /^after: t (row .*)$/);
   const shown = written.filter((row) => stock.includes(row));
@@ -37,6 +37,11 @@ export function takesCurrentFiles(
     directoriesOf(state).some((directory) => !known.includes(directory)) &&
     diff(stock, frames[number]?.facts ?? [], 'stock', 'bridged').length > 0
   );
+}
+
+/** Returns what a held DataFrame reads, and the statement after which it was made. */
+export function holdOf(statements: Program['statements'], number: number) {
+  return statements.flatMap(({ holds = [] }, at) => holds.map((source) => ({ source, at })))[number];
 }
 
 /** Compares a DataFrame with the last state. It keeps its old columns, so only ids are compared if they have changed. */
