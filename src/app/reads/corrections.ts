@@ -158,7 +158,7 @@ export class Corrections {
     return modifiedMs > writtenMs + dateToleranceMs && !isInFuture;
   }
 
-  /** Finds the files that another program has written under the names of an unpublished job. @throws Disturbed */
+  /** Finds the files that other programs wrote under an unpublished job's names. @throws Disturbed */
   async #findForeign(listed: Iterable<FoundFile>, published: Published): Promise<TextSet> {
     const foreign = new TextSet();
     const doubtful: string[] = [];
