@@ -58,9 +58,10 @@ export function killedWrites(notebook: Notebook): void {
     await Promise.all([notebook.daemon.kill(), notebook.killDriver()]);
     for (const gate of [secondFile, deletes]) gate.drop();
 
-    // The reads come before the daemon is back, so they get Spark's own listing, and no repair precedes them.
+    // The reads come before the daemon is back, so no repair precedes them. By default, they would fail.
     await notebook.run(programs);
     const counts = await notebook.run(`
+      spark.conf.set(CONSISTENT, "false")
       spark.sql(f"create table named (id long, p int) using csv partitioned by (p) location '{uri('table')}'")
       spark.catalog.recoverPartitions("named")
       spark.sql(f"create table served (id long, p int) using csv partitioned by (p) location '{uri('server')}'")
@@ -91,7 +92,6 @@ export function killedWrites(notebook: Notebook): void {
     const since = observer.lastSeq;
     const first = notebook.run(`
       from concurrent.futures import ThreadPoolExecutor
-      spark.conf.set(CONSISTENT, "false")
       created = ThreadPoolExecutor().map(lambda mode: create(mode, mode), ${JSON.stringify(modes)})
       load("load")`);
     await expect
@@ -99,7 +99,7 @@ export function killedWrites(notebook: Notebook): void {
       .toBeDefined();
     rollbacks.open();
     await expect(first).rejects.toThrow('STALE_READ');
-    await notebook.run('spark.conf.unset(CONSISTENT); load("load")');
+    await notebook.run('load("load")');
     await expectWhole('load', 500);
   });
 
@@ -164,7 +164,7 @@ export function killedWrites(notebook: Notebook): void {
   });
 
   it('a rollback does not fail a load that has read through the daemon', async () => {
-    await notebook.run('load("consistent")');
+    await notebook.run('spark.conf.unset(CONSISTENT); load("consistent")');
     await expectWhole('consistent', 500);
   });
 }
