@@ -177,8 +177,8 @@ export class Corrections {
       else sizes.set(uri, found.sizeBytes);
     });
     // A gateway may drop all metadata. Only another size then shows that the job has not written a file.
-    for (const { job, files } of ownFiles === 0 && sizes.size > 0 ? this.#recent : [])
-      for (const [uri, sizeBytes] of files) if (sizes.get(uri) === sizeBytes) throw new Disturbed(job);
+    for (const { job, files: added } of ownFiles === 0 && sizes.size > 0 ? this.#recent : [])
+      for (const [uri, sizeBytes] of added) if (sizes.get(uri) === sizeBytes) throw new Disturbed(job);
     for (const uri of sizes.keys()) foreign.add(uri);
     return foreign;
   }
