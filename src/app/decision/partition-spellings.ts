@@ -1,5 +1,6 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import {
+  columnOf,
   decodedName,
   hasOtherSpellings,
   isOnFirstPage,
@@ -130,9 +131,11 @@ class Table {
     if (path === '') return [''];
     const parent = parentKey(path);
     const name = path.slice(path.lastIndexOf('/') + 1);
+    // People type the names of named partitions, so even a plain one may have its column in another case.
+    const isTyped = replacementOf(this.job.record).extent === 'named' && columnOf(name) !== '';
     const spellingsIn = async (directory: string): Promise<readonly string[]> =>
-      (hasOtherSpellings(name) ? await this.#childrenOf(directory).spellingsOf(name) : [name]).map((each) =>
-        joinKey(directory, each),
+      (isTyped || hasOtherSpellings(name) ? await this.#childrenOf(directory).spellingsOf(name) : [name]).map(
+        (each) => joinKey(directory, each),
       );
     // All levels are listed at once, so a table with one spelling costs a single round trip.
     const [parents] = await allDone(this.spellingsOf(parent), spellingsIn(parent));
@@ -198,6 +201,7 @@ type ListNames = (start: string, page: Pick<ListPageOptions, 'continuation'>) =>
 class SiblingDirectories {
   /** The names that were found, by their {@link typedName}. */
   readonly #groups = new Map<string, Set<string>>();
+  readonly #columns = new Set<string>();
   readonly #lookups = new Map<string, Promise<unknown>>();
   #isComplete: Promise<boolean> | undefined;
 
@@ -207,9 +211,16 @@ class SiblingDirectories {
   ) {}
 
   async spellingsOf(name: string): Promise<string[]> {
-    if (!(await (this.#isComplete ??= this.#listPages('', this.partitions))))
-      await allDone(...spellingPrefixes(name).map((start) => this.#lookUp(start)));
-    return [...(this.#groups.get(typedName(name)) ?? [])];
+    const group = typedName(name);
+    if (await (this.#isComplete ??= this.#listPages('', this.partitions)))
+      return [...(this.#groups.get(group) ?? [])];
+    const value = name.slice(columnOf(name).length);
+    const known = Array.from(this.#columns, (column) => column + value);
+    const names = [name, ...known.filter((each) => typedName(each) === group)];
+    // A plain value has one spelling, so the caller can look into those directories without a search.
+    if (!hasOtherSpellings(name)) return [...new Set(names)];
+    await allDone(...names.flatMap(spellingPrefixes).map((start) => this.#lookUp(start)));
+    return [...(this.#groups.get(group) ?? [])];
   }
 
   /** Returns true if no page is left. */
@@ -230,6 +241,7 @@ class SiblingDirectories {
     const { names, next } = await this.list(...request);
     for (const name of names) {
       const group = typedName(name);
+      this.#columns.add(columnOf(name));
       this.#groups.set(group, (this.#groups.get(group) ?? new Set<string>()).add(name));
     }
     return next;

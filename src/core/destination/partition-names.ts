@@ -25,12 +25,19 @@ export function decodedName(name: string): string {
     .replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
-/** Two names with the same result are one partition, unless the column holds strings. */
+/**
+ * Two names with the same result are one partition, unless the column holds strings. Spark and Hive ignore the
+ * case of a column's name.
+ */
 export function typedName(name: string): string {
   const decoded = decodedName(name);
-  const start = decoded.indexOf('=') + 1;
-  const value = decoded.slice(start);
-  return decoded.slice(0, start) + (typedValue(value) ?? value);
+  const value = decoded.slice(columnOf(decoded).length);
+  return columnOf(decoded).replace(/[A-Z]/g, (letter) => letter.toLowerCase()) + (typedValue(value) ?? value);
+}
+
+/** The start of a partition's name, such as `day=`. It is empty for any other directory. */
+export function columnOf(name: string): string {
+  return name.slice(0, name.indexOf('=') + 1);
 }
 
 /** The characters that each library encodes: Dask none, Hive and Spark, Polars, and PyArrow and DuckDB. */
