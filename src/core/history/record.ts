@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { PackedList } from '../collections/packed-list.js';
+import { writeModes } from '../job/write-mode.js';
 import { decodeJson, encodeJson } from '../records/codec.js';
 import { undoSchema } from '../records/job-record.js';
 import { decodePacked, encodePacked, splitLines } from '../records/lines.js';
@@ -27,7 +28,7 @@ const headerSchema = z.object({
   principal: z.string(),
   description: z.string(),
   applicationId: z.string().optional(),
-  mode: z.enum(['append', 'overwrite', 'dynamic-overwrite', 'error-if-exists', 'undo']),
+  mode: z.enum([...writeModes, 'undo']),
   idempotencyKey: z.string().optional(),
   undo: undoSchema.optional(),
   /** Unless the job was committed, its files are the planned changes, of which it may have made any part. */

@@ -66,7 +66,7 @@ it('erases without any input, and the manifest, a read, the history and the undo
   const [read] = await reader.client.listCommittedFiles({ directories: [table] });
   expect(read!.files.map(({ path }) => path).sort()).toEqual(rest);
   expect((await scene.history())[0]).toMatchObject({
-    mode: 'dynamic-overwrite',
+    mode: 'named-overwrite',
     emptied: [`${table}/day=1`, `${table}/day=2/h=1`],
   });
   await scene.undo('job');
@@ -108,6 +108,8 @@ it.each(['day=10/n', 'day=2/n', 'n'])('the data file %s outside them fails the j
 it.each([
   ['city=New York', 'city=New%20York'],
   ['month=1', 'month=01'],
+  ['CITY=Rome', 'city=Rome'],
+  ['city=Rome/h=1', 'City=Rome/H=01'],
   ['at=1:2/h=1', 'at=1%3A2/h=01'],
 ])('refuses %s while %s has rows, unless that is named too', async (name, other) => {
   await scene.put(`${other}/a`, 'rows');
