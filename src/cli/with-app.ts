@@ -9,12 +9,18 @@ import type { CommandDeps } from './command.js';
 import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';
 import { Progress } from './lists/progress.js';
 import { loadCommandConfig } from './load-config.js';
-import { openLogger } from './open-logger.js';
+import { openLogger, openQuietLogger } from './open-logger.js';
 import type { ParsedCommand } from './options.js';
 
 /** Errors of a job recommend these commands, also to teams that have nothing but a token. */
 const whoCanRun =
   "This command does not go through a daemon, so it needs the daemon's configuration and store credentials. If you have only a token, ask the daemon's operator to run it.";
+
+export interface AppUse {
+  readonly isReadOnly: boolean;
+  /** The command is the driver of a job, and reports on that job itself. */
+  readonly runsJob?: boolean;
+}
 
 /**
  * Runs a command that accesses the stores directly, without a daemon. It maps engine errors to exit codes.
@@ -23,10 +29,10 @@ export async function withApp<T>(
   parsed: ParsedCommand,
   deps: CommandDeps,
   work: (app: App, config: Config) => Promise<T>,
-  { isReadOnly }: { readonly isReadOnly: boolean },
+  { isReadOnly, runsJob = false }: AppUse,
 ): Promise<T> {
   const loaded = loadOperatorConfig(parsed, deps);
-  const logger = openLogger(loaded, deps.io);
+  const logger = (runsJob ? openQuietLogger : openLogger)(loaded, deps.io);
   const progress = new Progress(deps.io);
   let app: App | undefined;
   try {
@@ -37,7 +43,9 @@ export async function withApp<T>(
       destination,
       isReadOnly,
     });
-    app = await deps.buildApp({ config, logger, metrics: progress, isReadOnly });
+    // With its driver's process, the next command on this host can end a killed job without waiting.
+    const driverPid = runsJob ? process.pid : undefined;
+    app = await deps.buildApp({ config, logger, metrics: progress, isReadOnly, driverPid });
     return await work(app, config);
   } catch (thrown) {
     const error = isStoreError(thrown) ? toCommitterError(thrown, 'the configured roots') : thrown;

@@ -1,4 +1,4 @@
-import type { Trial } from '../../adapters/probe/trial.js';
+import { probeCondition, text, type Trial } from '../../adapters/probe/trial.js';
 import type { RootConfig } from '../../config/config.js';
 import { isStoreError, type ObjectRef } from '../../ports/object-store.js';
 import { ok, type Outcome } from './findings.js';
@@ -16,6 +16,10 @@ export async function checkUndo(
       await t.put();
       if ((await t.head())?.isVersioned !== true) return ok(cannot);
       await t.store.listVersions?.(t.object);
+      await t.delete();
+      const creation = await probeCondition('If-None-Match', () => t.upload([text], { ifNoneMatch: '*' }));
+      if (creation.value)
+        return ok('`undo` could not restore a deleted file, because the store takes it for an existing one');
       return ok('`undo` could revert an overwrite, for as long as the bucket keeps the old versions');
     } catch (error) {
       if (!isStoreError(error)) throw error;

@@ -23,7 +23,8 @@ export function runUndoCommand(parsed: ParsedCommand, deps: CommandDeps): Promis
   }
   const [isJson, isConfirmed] = [parsed.values['json'] === true, parsed.values['yes'] === true];
   const say = (lines: readonly string[]): void => lines.forEach((line) => isJson || printLine(io, line));
-  return withTable('undo', parsed, deps, { isReadOnly: !isConfirmed }, async ({ engine }, directory) => {
+  const use = { isReadOnly: !isConfirmed, runsJob: isConfirmed };
+  return withTable('undo', parsed, deps, use, async ({ engine }, directory) => {
     if (!isConfirmed) {
       const plan = await planUndo(engine, directory, token);
       say([

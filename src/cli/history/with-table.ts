@@ -4,14 +4,14 @@ import type { App } from '../app.js';
 import type { CommandDeps } from '../command.js';
 import type { ParsedCommand } from '../options.js';
 import { withRootArgument } from '../root-argument.js';
-import { withApp } from '../with-app.js';
+import { withApp, type AppUse } from '../with-app.js';
 
 /** Runs a command whose last argument is a table, and gives it that table as jobs name it. */
 export function withTable<T>(
   command: string,
   given: ParsedCommand,
   deps: CommandDeps,
-  how: { readonly isReadOnly: boolean },
+  how: AppUse,
   work: (app: App, table: StoreUri) => Promise<T>,
 ): Promise<T> {
   const text = given.positionals.at(-1) ?? '';

@@ -87,7 +87,7 @@ export function refuseDifferences(
   const advice =
     inForce.length > 0
       ? `Undo these jobs first, in this order: ${inForce.map(({ token }) => token).join(', ')}`
-      : 'No job in the history explains that, so another program has changed the table, or a commit has not ended';
+      : 'No job in the history explains that. Either a commit has not ended, which commitbridge jobs list would show, or another program has changed the table';
   throw cannotUndo(job, `${first.uri} ${first.problem}${more}. ${advice}`);
 }
 

@@ -20,14 +20,23 @@ export async function installVersityGw(): Promise<string> {
 }
 
 /** Starts versitygw on a POSIX directory; building it the first time needs Go. */
-export async function startVersityGw(options: S3ServerOptions = {}): Promise<S3Server> {
+export async function startVersityGw({
+  allowsVersioning = false,
+  ...options
+}: S3ServerOptions & { allowsVersioning?: boolean } = {}): Promise<S3Server> {
   const binary = await installVersityGw();
   return startServer('versitygw', { aws: {}, ...options }, async (settings) => {
     // Store metadata in a sidecar directory, because the temporary file system may lack extended attributes.
     const objects = join(settings.dir, 'objects');
     const sidecar = join(settings.dir, 'metadata');
-    await mkdir(objects, { recursive: true });
-    await mkdir(sidecar, { recursive: true });
+    const versions = join(settings.dir, 'versions');
+    for (const directory of [objects, sidecar, versions]) await mkdir(directory, { recursive: true });
+    const backend = [
+      'posix',
+      '--sidecar',
+      sidecar,
+      ...(allowsVersioning ? ['--versioning-dir', versions] : []),
+    ];
     const args = [
       '--port',
       `127.0.0.1:${settings.port}`,
@@ -36,7 +45,7 @@ export async function startVersityGw(options: S3ServerOptions = {}): Promise<S3S
       '--keep-alive',
       '--quiet',
     ];
-    return ManagedChild.start(binary, [...args, 'posix', '--sidecar', sidecar, objects], {
+    return ManagedChild.start(binary, [...args, ...backend, objects], {
       env: { ROOT_ACCESS_KEY: settings.accessKey, ROOT_SECRET_KEY: settings.secretKey },
     });
   });
