@@ -58,9 +58,14 @@ export function excludesSiblings(record: JobRecord): boolean {
 /** The Complete of a larger file can take seconds. */
 const maxSmallBytes = 1024 ** 3;
 
-/** True if all files appear in one round, and the job is whole as soon as they have. */
-export function isSmallAppend({ ctx, decision, record }: Commit): boolean {
+/**
+ * True for a small append that {@link checksEarly}. All its files appear in one round, and the job is whole as
+ * soon as they have.
+ */
+export function isShortCommit(commit: Commit): boolean {
+  const { ctx, decision, record } = commit;
   return (
+    checksEarly(commit) &&
     decision.overwrites + decision.deletions === 0 &&
     decision.files <= ctx.options.completeConcurrency &&
     decision.bytes <= maxSmallBytes &&

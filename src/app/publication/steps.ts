@@ -11,7 +11,7 @@ import type { Stored } from '../records/record-store.js';
 import { allDone } from '../support/map-limit.js';
 import { leniently } from '../support/refusals.js';
 import { ignoring } from '../support/store-errors.js';
-import { checksEarly, isSmallAppend, type Commit } from './commit.js';
+import { checksEarly, isShortCommit, type Commit } from './commit.js';
 import { connectForCommit } from './connect-ahead.js';
 import { createDestination, keepEmptiedPartitions } from './create-destination.js';
 import { deleteBlockers, deleteReplaced } from './delete-replaced.js';
@@ -88,7 +88,7 @@ async function beginPublishing(commit: Commit, knownMarker: OldMarker | undefine
   };
   const cleared = clear();
   const publish = async (): Promise<Begun['made']> => {
-    if (!isSmallAppend(commit) || !checksEarly(commit)) await cleared;
+    if (!isShortCommit(commit)) await cleared;
     // After deleteBlockers, because a disk cannot create a directory where a file is.
     const made = await makeVisible(commit, cleared);
     turn.progress.window.mark();

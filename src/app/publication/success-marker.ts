@@ -12,7 +12,7 @@ import type { FencedWrite, Signed } from '../turn/fence.js';
 import { allDone } from '../support/map-limit.js';
 import { isRefusal } from '../support/refusals.js';
 import { ignoring } from '../support/store-errors.js';
-import { checksEarly, excludesSiblings, isSmallAppend, type Commit } from './commit.js';
+import { excludesSiblings, isShortCommit, type Commit } from './commit.js';
 import { markerAttributes } from './output-attributes.js';
 
 const maxTries = 6;
@@ -72,7 +72,7 @@ export async function signMarkerEarly(commit: Commit): Promise<EarlyMarker | und
  */
 export async function announceMarkerEarly(commit: Commit): Promise<EarlyMarker | undefined> {
   const { turn } = commit;
-  if (!isSmallAppend(commit) || !checksEarly(commit) || (await hasSiblings(turn))) return undefined;
+  if (!isShortCommit(commit) || (await hasSiblings(turn))) return undefined;
   const announcing = signMarkerEarly(commit).then(async (early) => {
     if (early !== undefined) await turn.announceClosing();
     return early && { ...early, isAnnounced: true as const };
