@@ -126,6 +126,11 @@ export function defaultReads(stage: () => Stage): void {
     ];
     expect(await outcomes(conf, ...uncorrected)).toEqual(Array.from({ length: 5 }, () => refusal));
 
+    const since = stage().observer.lastSeq;
+    expect(await outcomes(conf, 'select * from died_serde where p = 0')).toEqual([refusal]);
+    const listed = stage().observer.select({ kind: 'list', key: /^died\// }, since);
+    expect(new Set(listed.map(({ prefix }) => prefix))).toEqual(new Set(['died/table/p=0/']));
+
     const denied = stage().observer.on({ kind: 'list', key: /^\.state-of-died\// }, () => ({
       do: 'respond',
       status: 403,
@@ -168,6 +173,39 @@ export function defaultReads(stage: () => Stage): void {
     expect(await besideCommit(() => outcomes(conf, ofFiles))).toEqual([
       expect.stringContaining('from a new DataFrame'),
     ]);
+  });
+
+  it('an uncorrected listing with a part of a job is made again after that job has ended', async () => {
+    await write('mixed', { 'old.csv': '1' });
+    await stage().put('pause/a.csv', '0\n');
+    const lastFile = new Gate(stage().observer, { kind: 'put', key: 'mixed/b.csv' });
+    const pause = new Gate(stage().observer, { kind: 'get', key: 'pause/a.csv' });
+    onTestFinished(() => [lastFile, pause].forEach((gate) => gate.open()));
+    const written = write('mixed', { 'a.csv': '2', 'b.csv': '3' });
+    await expect.poll(() => stage().files('mixed')).toContain('a.csv');
+    const withOption = view('mixed').replace(/\)$/, ", 'fs.s3a.readahead.range' '1K')");
+    const paused = `select * from text.\`${uri('pause')}\``;
+    const read = outcomes({}, withOption, paused, 'select assert_true(count(*) = 3) from v');
+    await Promise.race([pause.reached, read]);
+    lastFile.open();
+    await written;
+    pause.open();
+    expect(await read).toEqual([]);
+  });
+
+  it('a table that the daemon lists too slowly does not keep the session from using the daemon', async () => {
+    await write('slow', { 'a.csv': '1' });
+    // S3A does not ask for encoded keys.
+    const where = ({ target }: { target: string }): boolean => target.includes('encoding-type');
+    const listing = new Gate(stage().observer, { kind: 'list', key: /^slow\//, where });
+    const file = new Gate(stage().observer, { kind: 'get', key: 'slow/a.csv' });
+    onTestFinished(() => [listing, file].forEach((gate) => gate.open()));
+    const read = rows({}, view('slow'), 'select * from v');
+    await Promise.race([Promise.all([listing.reached, file.reached]), read]);
+    const sinceWarning = (): unknown => stage().spark.log.split('Queries may see part of a job').at(-1);
+    await expect.poll(sinceWarning).toContain('new reads see whole jobs');
+    file.open();
+    expect(await read).toEqual(['[1]']);
   });
 
   it('a glob has the directories that appear after Spark has expanded it', async () => {
