@@ -142,7 +142,8 @@ final class FileScan {
       Optional<List<FileStatus>> files = glob.isPresent() ? glob.get().select(result.files)
           : Optional.ofNullable(result.files.get(root));
       if (files.isPresent()) {
-        listing.files.put(root, result.header.getUnchanged() ? ownFiles(root) : files.get());
+        listing.files.put(
+            root, result.header.getUnchanged() ? new ArrayList<>(ownFiles(root)) : files.get());
       } else if (glob.isPresent() && !Collections.disjoint(result.files.keySet(), requested())) {
         listing.failed.add(root);
       }
@@ -150,7 +151,7 @@ final class FileScan {
   }
 
   private List<FileStatus> ownFiles(Path root) {
-    return (glob.isPresent() ? source.roots.stream() : Stream.of(root))
+    return !glob.isPresent() ? sparkListing.dataFiles(root) : source.roots.stream()
         .flatMap(it -> sparkListing.dataFiles(it).stream()).collect(Collectors.toList());
   }
 

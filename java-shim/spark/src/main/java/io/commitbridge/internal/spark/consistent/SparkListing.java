@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import scala.Option;
+import scala.Tuple2;
 import scala.collection.Iterator;
 
 /** The files that Spark has in an index, for comparison with the daemon's. */
@@ -31,18 +31,24 @@ final class SparkListing {
     files = source.files();
     Set<Path> roots = new HashSet<>(source.roots);
     children = source.filesByDirectory();
-    // The partitions of a table have few parents, and Path.getParent is slow.
-    Map<Path, Path> parents = new HashMap<>();
-    for (Iterator<Path> it = children.keysIterator(); it.hasNext(); ) {
-      Path directory = it.next();
-      List<FileStatus> own = dataFilesIn(directory);
+    int topDepth = source.roots.stream().mapToInt(Path::depth).min().orElse(0);
+    for (Iterator<Tuple2<Path, FileStatus[]>> it = children.iterator(); it.hasNext(); ) {
+      Tuple2<Path, FileStatus[]> entry = it.next();
+      List<FileStatus> own = dataFilesOf(entry._2());
+      Path directory = entry._1();
       boolean isData = true;
-      for (; directory != null; directory = parents.computeIfAbsent(directory, Path::getParent)) {
+      for (int depth = directory.depth(); ; depth--) {
         if (roots.contains(directory)) {
-          data.computeIfAbsent(directory, any -> new ArrayList<>());
-          (isData ? data : others).computeIfAbsent(directory, any -> new ArrayList<>()).addAll(own);
+          List<FileStatus> ofRoot = data.computeIfAbsent(directory, any -> new ArrayList<>());
+          (isData ? ofRoot : others.computeIfAbsent(directory, any -> new ArrayList<>()))
+              .addAll(own);
+        }
+        // Path.getParent is slow, and a query of a catalog table has a root for each partition.
+        if (depth <= topDepth) {
+          break;
         }
         isData &= DataFiles.isData(directory.getName());
+        directory = directory.getParent();
       }
     }
   }
@@ -54,8 +60,13 @@ final class SparkListing {
 
   /** Spark lists Parquet's summary files too, but reads no rows from them. */
   List<FileStatus> dataFilesIn(Path directory) {
-    return Arrays.stream(children.get(directory).<FileStatus[]>getOrElse(() -> new FileStatus[0]))
-        .filter(file -> DataFiles.isData(file.getPath().getName())).collect(Collectors.toList());
+    return dataFilesOf(children.get(directory).<FileStatus[]>getOrElse(() -> new FileStatus[0]));
+  }
+
+  private static List<FileStatus> dataFilesOf(FileStatus[] all) {
+    List<FileStatus> found = new ArrayList<>(Arrays.asList(all));
+    found.removeIf(file -> !DataFiles.isData(file.getPath().getName()));
+    return found;
   }
 
   /** Returns the data files below a root, or the root itself if it is one. */
