@@ -136,8 +136,7 @@ public final class StatementRules {
     if (isFileWrite) {
       IgnoredOptions.checkFiles(session, write);
     }
-    if (!new SparkSettings(key -> session.conf().getOption(key).getOrElse(() -> ""))
-        .isProtocolOurs()) {
+    if (!SparkSettings.of(session).isProtocolOurs()) {
       IgnoredOptions.checkOtherProtocol(write, options);
     }
     if (options.isEmpty()) {

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
@@ -38,6 +39,11 @@ public final class Catalogs {
   /** Returns Hadoop's configuration with the session's settings, as every write gets it. */
   public static Configuration configuration(SparkSession session) {
     return (Configuration) SparkMethod.NEW_HADOOP_CONF.call(state(session));
+  }
+
+  /** Returns a key that the session has set. Spark's getOption would format and catch an error. */
+  public static Optional<String> setting(SparkSession session, String key) {
+    return Optional.ofNullable(session.conf().get(key, (String) null));
   }
 
   /** Returns the session's current definition of a table. */

@@ -7,6 +7,7 @@ import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.settings.IdempotencyKey;
 import io.commitbridge.internal.spark.history.Deletion;
 import io.commitbridge.internal.spark.history.History;
+import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.statement.RunningStatement;
 import io.commitbridge.proto.v1.OwnDeletion;
 import io.commitbridge.proto.v1.SetupJobResponse;
@@ -55,7 +56,7 @@ public final class KeyUse {
     if (key.equals(session.sparkContext().hadoopConfiguration().getRaw(name))) {
       return session.sparkContext();
     }
-    return session.conf().getOption(name).contains(key) ? session : null;
+    return Catalogs.setting(session, name).filter(key::equals).isPresent() ? session : null;
   }
 
   /** Refuses a key that would make the daemon skip a write that is no rerun. */

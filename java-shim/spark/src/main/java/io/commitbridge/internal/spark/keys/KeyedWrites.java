@@ -66,12 +66,9 @@ public final class KeyedWrites {
     // For a table, only an option of the statement counts. A key stored with the table is ignored.
     boolean isOption = hasKey(write.options()) && (write.catalogTable().isEmpty()
         || write.options().get(RunningStatement.OWN_OPTIONS).exists(names -> names.contains(KEY)));
-    boolean hasPrefix = session.conf().getOption("spark.hadoop." + KEY).isDefined();
+    boolean hasPrefix = Catalogs.setting(session, "spark.hadoop." + KEY).isPresent();
     boolean isKeyed = isOption || hasKey(session) || hasPrefix;
-    // Spark 4.2 validates a default value too, and rejects an empty name of a protocol.
-    boolean isBound =
-        new SparkSettings(key -> session.conf().getOption(key).getOrElse(() -> ""))
-            .isProtocolOurs();
+    boolean isBound = SparkSettings.of(session).isProtocolOurs();
     if (isBound && !isKeyed) {
       return;
     }
@@ -93,7 +90,7 @@ public final class KeyedWrites {
   }
 
   private static boolean hasKey(SparkSession session) {
-    return session.conf().getOption(KEY).isDefined()
+    return Catalogs.setting(session, KEY).isPresent()
         || IdempotencyKey.of(session.sparkContext().hadoopConfiguration()) != null;
   }
 }

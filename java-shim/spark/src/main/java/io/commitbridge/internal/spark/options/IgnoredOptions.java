@@ -61,7 +61,7 @@ public final class IgnoredOptions {
     Object query = last instanceof Option ? ((Option<?>) last).getOrElse(() -> null) : last;
     if (query instanceof LogicalPlan && (namesPartitions(oursIn(table.storage().properties()))
         || namesPartitions(StatementOptions.in((LogicalPlan) query))
-        || session.conf().getOption(ConfKeys.REPLACE_PARTITIONS).isDefined())) {
+        || Catalogs.setting(session, ConfKeys.REPLACE_PARTITIONS).isPresent())) {
       throw ReplacePartitions.refusal(table.identifier(), "saveAsTable and CREATE TABLE cannot"
           + " replace a part of a table. Use INSERT OVERWRITE or insertInto, with the hint "
           + ReplacePartitions.HINT);

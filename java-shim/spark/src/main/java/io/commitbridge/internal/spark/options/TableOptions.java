@@ -1,5 +1,6 @@
 package io.commitbridge.internal.spark.options;
 
+import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.statement.RunningStatement;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +97,7 @@ public final class TableOptions {
 
   /** As Spark makes a write's configuration: Hadoop's, and over it all that the session has. */
   private static String valueIn(SparkSession session, String key) {
-    Option<String> value = session.conf().getOption(key);
-    return value.isEmpty() ? session.sparkContext().hadoopConfiguration().get(key) : value.get();
+    return Catalogs.setting(session, key)
+        .orElseGet(() -> session.sparkContext().hadoopConfiguration().get(key));
   }
 }

@@ -55,9 +55,7 @@ public final class OverwriteCheck {
   public static void requireProtocol(SparkSession session, LogicalPlan command)
       throws CommitbridgeException {
     InsertIntoHadoopFsRelationCommand write = (InsertIntoHadoopFsRelationCommand) command;
-    if (write.mode() == SaveMode.Overwrite
-        && !new SparkSettings(key -> session.conf().getOption(key).getOrElse(() -> ""))
-            .isProtocolOurs()
+    if (write.mode() == SaveMode.Overwrite && !SparkSettings.of(session).isProtocolOurs()
         && KeepNewFiles.isSet(Catalogs.state(session).newHadoopConfWithOptions(write.options()))) {
       throw KeepNewFiles.refusal(write.outputPath(), KeepNewFiles.NEEDS_PROTOCOL);
     }

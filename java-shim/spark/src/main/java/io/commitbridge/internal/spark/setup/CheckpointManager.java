@@ -17,7 +17,7 @@ public final class CheckpointManager {
 
   /** Call this for every streaming plan, because a program can change its settings at any time. */
   public static void bind(SparkSession session) {
-    if (!session.conf().getOption(KEY).forall(OURS::equals)) {
+    if (!Catalogs.setting(session, KEY).orElse(OURS).equals(OURS)) {
       return;
     }
     Configuration conf = Catalogs.configuration(session);

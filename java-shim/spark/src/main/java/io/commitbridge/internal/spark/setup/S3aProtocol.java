@@ -1,6 +1,7 @@
 package io.commitbridge.internal.spark.setup;
 
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.spark.internals.Catalogs;
 import org.apache.spark.sql.SparkSession;
 
 /**
@@ -20,7 +21,7 @@ public final class S3aProtocol {
     if (value(session, SparkSettings.PLUGIN).isEmpty()) {
       return;
     }
-    boolean mayBypass = !new SparkSettings(key -> value(session, key)).isRefused();
+    boolean mayBypass = !SparkSettings.of(session).isRefused();
     String protocol = value(session, SparkSettings.PROTOCOL);
     if (!mayBypass && protocol.equals(CLASS)) {
       session.conf().set(ConfKeys.SPARK_OTHER_PROTOCOL, CLASS);
@@ -34,8 +35,7 @@ public final class S3aProtocol {
     }
   }
 
-  /** For a missing key, {@code getOption} would format and catch an exception. */
   private static String value(SparkSession session, String key) {
-    return session.conf().get(key, "").trim();
+    return Catalogs.setting(session, key).orElse("").trim();
   }
 }

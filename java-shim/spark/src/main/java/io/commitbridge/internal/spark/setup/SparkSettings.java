@@ -1,6 +1,7 @@
 package io.commitbridge.internal.spark.setup;
 
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.spark.internals.Catalogs;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.spark.sql.SparkSession;
 
 /**
  * What Spark's configuration makes of a DataFrame or SQL write, found without asking Spark. A write
@@ -46,6 +48,11 @@ public final class SparkSettings {
    */
   public SparkSettings(UnaryOperator<String> conf) {
     this.conf = conf;
+  }
+
+  /** Reads the keys that a session has set, without Spark's defaults. */
+  public static SparkSettings of(SparkSession session) {
+    return new SparkSettings(key -> Catalogs.setting(session, key).orElse(""));
   }
 
   /**
