@@ -52,7 +52,7 @@ def guarded_load(job: Any, path: str = ".", reader: str = "pandas") -> None:
 @contextmanager
 def refused_job(table: Path, options: dict[str, Any]) -> Iterator[Job]:
     before = files_in(table)
-    remedies = r"such as t/old.parquet.*leave out conflict_mode and remove.*drop that listing"
+    remedies = r"such as t/old.parquet.*leave out conflict_mode.*and remove.*drop that listing"
     with pytest.raises(CommitbridgeError, match=remedies):
         with commitbridge.job(table, **options) as job:
             yield job

@@ -26,8 +26,8 @@ def hidden_file_error(destination: str, missed: str) -> CommitbridgeError:
     return CommitbridgeError(
         f"the overwrite of {destination} hides its existing files, such as {missed}, from a"
         " listing, test or read of the program, so its commit could lose their rows. To work with"
-        " the old files, leave out conflict_mode and remove them with job.filesystem.rm. Otherwise"
-        " drop that listing, test or read, or pass check_reads=False"
+        " the old files, leave out conflict_mode and replace_partitions, and remove them with"
+        " job.filesystem.rm. Otherwise drop that listing, test or read, or pass check_reads=False"
     )
 
 
