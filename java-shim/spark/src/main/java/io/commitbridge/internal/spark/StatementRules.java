@@ -13,6 +13,7 @@ import io.commitbridge.internal.spark.keys.KeyedWrites;
 import io.commitbridge.internal.spark.options.IgnoredOptions;
 import io.commitbridge.internal.spark.options.StatementOptions;
 import io.commitbridge.internal.spark.rewrites.OverwriteCheck;
+import io.commitbridge.internal.spark.setup.CheckpointManager;
 import io.commitbridge.internal.spark.setup.S3aProtocol;
 import io.commitbridge.internal.spark.setup.SparkSettings;
 import java.io.IOException;
@@ -36,11 +37,20 @@ public final class StatementRules {
 
   private StatementRules() {}
 
-  /** Reads the options of {@code INSERT … WITH (…)} before Spark's own rules can discard them. */
+  /**
+   * Runs before Spark's own rules, which discard the options of {@code INSERT … WITH (…)}, and open
+   * the log of a stream's sink.
+   */
   public static final class Hints extends Rule<LogicalPlan> {
+    private final SparkSession session;
+
+    private Hints(SparkSession session) {
+      this.session = session;
+    }
+
     /** Spark 3 has neither this kind of rule nor that syntax. */
     public static void inject(SparkSessionExtensions extensions) {
-      Function1<SparkSession, Rule<LogicalPlan>> builder = session -> new Hints();
+      Function1<SparkSession, Rule<LogicalPlan>> builder = Hints::new;
       try {
         SparkMethod.INJECT_HINT_RULE.call(extensions, builder);
       } catch (UnknownSparkException e) {
@@ -50,6 +60,11 @@ public final class StatementRules {
 
     @Override
     public LogicalPlan apply(LogicalPlan plan) {
+      CheckpointManager.checkThread(session);
+      return withOptions(plan);
+    }
+
+    private static LogicalPlan withOptions(LogicalPlan plan) {
       return SparkRule.STATEMENT_OPTIONS.isSupported() ? StatementOptions.resolve(plan) : plan;
     }
   }
@@ -84,7 +99,7 @@ public final class StatementRules {
       } catch (IOException e) {
         throw Undeclared.raise(e);
       }
-      return new Hints().apply(plan);
+      return Hints.withOptions(plan);
     }
   }
 
