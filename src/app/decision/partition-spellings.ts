@@ -78,7 +78,7 @@ async function refuseOtherSpellings(table: Table, named: readonly string[], limi
       if (!(await table.keepsDataIn(other))) continue;
       throw new CommitterError(
         'DESTINATION_EXISTS',
-        msg`cannot replace the partition ${quote(name)} of ${formatUri(table.uriOf(''))}, because ${quote(other)} is another spelling of it and would keep its rows. Add ${quote(other)} to ${settings.replacePartitions}, so that the job replaces both`,
+        msg`cannot replace the partition ${quote(name)} of ${formatUri(table.uriOf(''))}, because ${quote(other)} may be another spelling of it and would keep its rows. If so, add it to ${settings.replacePartitions}, which deletes those rows. If the column holds strings that differ, use a dynamic overwrite without names`,
       );
     }
   });
@@ -181,7 +181,8 @@ class Table {
   /** A writer may have access to its own partitions only, which is enough to commit. */
   async #ifListable<T>(uri: StoreUri, otherwise: T, list: () => Promise<T>): Promise<T> {
     if (!this.ctx.roots.mayUse({ ...uri, key: prefixOf(uri) }, this.job.record.principal)) return otherwise;
-    return (await this.listings.run(list).catch(ignoring('access-denied'))) ?? otherwise;
+    // The limit starts no listing after an error, so it must not see a denial.
+    return (await this.listings.run(() => list().catch(ignoring('access-denied')))) ?? otherwise;
   }
 }
 
@@ -210,17 +211,16 @@ class SiblingDirectories {
     private readonly partitions: number,
   ) {}
 
+  /** The result has the name itself, because a writer may be able to list below it, but not beside it. */
   async spellingsOf(name: string): Promise<string[]> {
+    const isComplete = await (this.#isComplete ??= this.#listPages('', this.partitions));
     const group = typedName(name);
-    if (await (this.#isComplete ??= this.#listPages('', this.partitions)))
-      return [...(this.#groups.get(group) ?? [])];
     const value = name.slice(columnOf(name).length);
-    const known = Array.from(this.#columns, (column) => column + value);
-    const names = [name, ...known.filter((each) => typedName(each) === group)];
-    // A plain value has one spelling, so the caller can look into those directories without a search.
-    if (!hasOtherSpellings(name)) return [...new Set(names)];
-    await allDone(...names.flatMap(spellingPrefixes).map((start) => this.#lookUp(start)));
-    return [...(this.#groups.get(group) ?? [])];
+    const guesses = Array.from(isComplete ? [] : this.#columns, (column) => column + value);
+    const names = [name, ...guesses.filter((each) => typedName(each) === group)];
+    if (!isComplete && hasOtherSpellings(name))
+      await allDone(...names.flatMap(spellingPrefixes).map((start) => this.#lookUp(start)));
+    return [...new Set([...names, ...(this.#groups.get(group) ?? [])])];
   }
 
   /** Returns true if no page is left. */

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { StoreError } from '../../../src/ports/object-store.js';
 import {
   bucket,
   closeAllDaemons,
@@ -116,6 +117,23 @@ it.each([
   await expectRefusal(await scene.ready('one', {}, named(name)), 'DESTINATION_EXISTS', /another spelling/);
   await commit({ [`${name}/n`]: 'new' }, named(name, other));
   expect(scene.files()).toEqual({ ...old, [`${name}/n`]: 'new' });
+});
+
+it('finds another spelling for a writer that may list only its own partitions', async () => {
+  await scene.put('region=eu/month=01/a', 'rows');
+  const job = await scene.ready('one', {}, named('region=eu/month=1'));
+  const list = scene.memory.list.bind(scene.memory);
+  scene.memory.list = (bucket, prefix, page) =>
+    prefix === 't/' && page.delimiter !== undefined
+      ? Promise.reject(new StoreError('access-denied', 'denied'))
+      : list(bucket, prefix, page);
+  await expectRefusal(job, 'DESTINATION_EXISTS', /another spelling/);
+});
+
+it('finds a column in another case among more than a page of partitions', async () => {
+  for (let city = 0; city <= 1_000; city++) await scene.put(`city=c${city}/a`, 'rows');
+  const job = await scene.ready('one', {}, named('CITY=c999'));
+  await expectRefusal(job, 'DESTINATION_EXISTS', /"city=c999" may be another spelling/);
 });
 
 it('warns of a name without old or new rows, and does not take a file for a directory', async () => {
