@@ -15,7 +15,8 @@ export async function checkUndo(
     try {
       await t.put();
       if ((await t.head())?.isVersioned !== true) return ok(cannot);
-      await t.store.listVersions?.(t.object);
+      for (const { versionId } of (await t.store.listVersions?.(t.object)) ?? [])
+        await t.store.describeVersion?.({ ...t.object, versionId });
       await t.delete();
       const creation = await probeCondition('If-None-Match', () => t.upload([text], { ifNoneMatch: '*' }));
       if (creation.value)
