@@ -8,10 +8,16 @@ import io.commitbridge.testing.SharedSpark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Without a running commit, each policy must read the files and partitions of stock Spark. */
 class StockFilesTest {
@@ -32,6 +38,23 @@ class StockFilesTest {
         "_hidden/d.txt", "p=1/e.txt._COPYING_");
     append(table);
     compare(table, true, "", "/*");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/p=0/*.txt, /p=0", "/p=*, /p=1", "/p=*, /p=0"})
+  void cachedGlobGainsOnlyWhatItGainsInStock(String glob, String target) throws IOException {
+    List<Long> counts = new ArrayList<>();
+    for (String setting : List.of("false", "", "true")) {
+      session.conf().set(ConfKeys.SPARK_CONSISTENT_READS, setting);
+      String table = create("p=0/a.txt");
+      Dataset<Row> cached = session.read().text(table + glob).cache();
+      assertEquals(1, cached.count());
+      append(table + target);
+      session.catalog().refreshByPath(table);
+      counts.add(cached.count());
+      cached.unpersist();
+    }
+    assertEquals(Collections.nCopies(3, counts.get(0)), counts);
   }
 
   private void compare(String table, boolean isRecursive, String... paths) {

@@ -106,7 +106,7 @@ final class FileScan {
     glob = source.glob()
         .filter(it -> Destination.isBridged(it.pattern, conf)
             && source.roots.stream().allMatch(root -> it.matchOf(root).equals(Optional.of(root))))
-        .map(it -> new GlobListing(it, source, sparkListing))
+        .map(it -> new GlobListing(it, source, sparkListing, SessionReads.of(relation)))
         .filter(it -> !it.directories.isEmpty());
     if (glob.isPresent()) {
       directories.put(glob.get().glob.pattern, sparkListing.files);
@@ -264,8 +264,8 @@ final class FileScan {
     }
     // Indexes with equal roots are equal. Without a new option, Spark would keep the old scan.
     Map<String, String> added = new LinkedHashMap<>();
-    boolean isWhole =
-        parentsOfFiles.isEmpty() && missingIn(listing).isEmpty() && !directories.isEmpty();
+    boolean isWhole = parentsOfFiles.isEmpty() && missingIn(listing).isEmpty()
+        && !directories.isEmpty() && !glob.filter(it -> it.isRefreshed).isPresent();
     added.put(ReadHistory.LISTED_AT, isWhole ? Long.toString(listedNanos) : "");
     Set<List<FileStatus>> files = new HashSet<>();
     directories.keySet().forEach(directory -> files.add(listing.files.get(directory)));

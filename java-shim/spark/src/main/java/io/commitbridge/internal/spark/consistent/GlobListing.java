@@ -4,6 +4,7 @@ import io.commitbridge.internal.engine.DataFiles;
 import io.commitbridge.internal.spark.scans.Glob;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -28,10 +30,14 @@ final class GlobListing {
   final Set<Path> directories = new LinkedHashSet<>();
   /** The others are parents of files, and may have large subdirectories that do not match. */
   final Set<Path> trees = new HashSet<>();
+  /** Spark does not expand a glob again in a refresh, so the scan then gains no match. */
+  final boolean isRefreshed;
 
-  GlobListing(Glob glob, ScanSource source, SparkListing listed) {
+  GlobListing(Glob glob, ScanSource source, SparkListing listed, SessionReads session) {
     this.glob = glob;
     this.source = source;
+    isRefreshed = session.firstListings.computeIfAbsent(
+        source.index.get(), any -> new WeakReference<>(listed.files)).get() != listed.files;
     for (Path root : source.roots) {
       if (source.isFile(root)) {
         directories.add(root.getParent());
@@ -47,7 +53,7 @@ final class GlobListing {
    * complete unless the glob has a new match. If so, this asks for the glob's whole base.
    */
   boolean widen(Configuration conf) throws IOException {
-    if (trees.contains(glob.base())) {
+    if (isRefreshed || trees.contains(glob.base())) {
       return false;
     }
     FileStatus[] matches = glob.pattern.getFileSystem(conf).globStatus(glob.pattern);
@@ -65,8 +71,9 @@ final class GlobListing {
     if (!listing.keySet().containsAll(directories)) {
       return Optional.empty();
     }
+    Predicate<Path> counts = isRefreshed ? new HashSet<>(source.roots)::contains : any -> true;
     return Optional.of(directories.stream().flatMap(it -> listing.get(it).stream()).distinct()
-        .filter(file -> glob.matchOf(file.getPath()).isPresent()).sorted()
+        .filter(file -> glob.matchOf(file.getPath()).filter(counts).isPresent()).sorted()
         .collect(Collectors.toList()));
   }
 
