@@ -3,7 +3,7 @@ import type { RootConfig } from '../config/config.js';
 import { CommitterError } from '../core/errors.js';
 import { formatUri, type StoreUri } from '../core/uri.js';
 import type { Random } from '../ports/clock.js';
-import type { ObjectStore } from '../ports/object-store.js';
+import type { CallOptions, ObjectStore } from '../ports/object-store.js';
 import { searchStaging } from './search.js';
 
 /**
@@ -23,12 +23,12 @@ export class GuessedStagings {
   }
 
   /** @throws CommitterError if the search fails again, or finds another staging root. */
-  async confirm(location: StoreUri): Promise<void> {
+  async confirm(location: StoreUri, call: CallOptions = {}): Promise<void> {
     const uri = formatUri(location);
     const root = this.#unconfirmed.get(uri);
     const store = root && this.stores.get(root.store);
     if (root === undefined || store === undefined) return;
-    const search = { store, random: this.random, isReadOnly: false, call: {} };
+    const search = { store, random: this.random, isReadOnly: false, call };
     const found = await searchStaging(search, location).catch((error: unknown) => {
       throw toError(error, uri);
     });

@@ -36,7 +36,7 @@ export function setupChecks(
   const probeByUri = new Map(roots.map(({ location, index }) => [formatUri(location), probes.get(index)]));
   const startMs = clock.nowMs();
   return {
-    confirmStaging: ({ uri }) => guessedStagings.confirm(uri),
+    confirmStaging: ({ uri }, call) => guessedStagings.confirm(uri, call),
     startProbe: async ({ uri }) => probeByUri.get(formatUri(uri))?.start(undefined),
     refuseSplitQueue: (root, destination) => refuseSplitQueue(root, destination, absent),
     claimPrivateKeys,

@@ -7,6 +7,7 @@ import { testSeed } from '../../scripts/lib/seed.mjs';
 import { files, runJob, runTask } from '../../src/index.js';
 import { runInProcess } from '../support/daemon/command.js';
 import { startServed } from '../support/daemon/served-daemon.js';
+import { DaemonClient } from '../support/memory-daemon/client.js';
 import { Refusal } from '../support/s3-double/index.js';
 import { everyNth } from '../support/sampling.js';
 import { Disk, type Variables } from './lakes.js';
@@ -187,4 +188,17 @@ it.each([
     else await call();
   }
   expect((await cloud.state()).rows).toEqual(hasTeamStaging ? [] : ['large', 'small']);
+});
+
+it('a hurried read gives up on a silent store, even if the daemon has yet to confirm its staging root', async () => {
+  const cloud = await startCloud();
+  cloud.s3.options.before = () => Promise.reject(new Refusal(503, 'SlowDown'));
+  const daemon = await startDaemon(environmentOf(cloud), { COMMITBRIDGE_RETRY_ATTEMPTS: '1' });
+  onTestFinished(() => daemon.stop());
+  cloud.s3.options.before = () => new Promise(() => undefined);
+  const client = new DaemonClient(daemon.address);
+  onTestFinished(() => client.close());
+  await expect(client.listCommittedFiles({ directories: [table], failFast: true })).rejects.toThrow(
+    /5000 ms/,
+  );
 });

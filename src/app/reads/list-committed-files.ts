@@ -44,8 +44,8 @@ const maxDirectories = 100_000;
 
 /** A listing that a job has disturbed is retried until both of these limits are reached. */
 const patience = { ms: 60_000, tries: 3 };
-/** With `failFast`, the store has this long for each page. */
-const fastPageMs = 5_000;
+/** With `failFast`, the store has this long for each request, with its retries. */
+const inAHurry = { withinMs: 5_000 };
 
 /**
  * Lists the data files below some directories, with all or none of each job
@@ -87,7 +87,7 @@ export async function listCommittedFiles(
     directories.outermost.some((directory) => overlaps(uri, directory)),
   );
   // In a wrong staging root, the listing would not see the commits that are running.
-  for (const root of near) await ctx.confirmStaging?.(root);
+  for (const root of near) await ctx.confirmStaging?.(root, failsFast ? inAHurry : {});
   const empty = {
     files: [],
     unservedDirectories,
@@ -123,13 +123,17 @@ export async function listCommittedFiles(
   }
 }
 
-/** Returns the root with a deadline for each page, because a store that is silent is retried for minutes. */
+/** Returns the root with a deadline for each request, because a store that is silent is retried for minutes. */
 function hurried(root: Root): Root {
-  const list: FencedStore['list'] = (bucket, prefix, options, call) =>
-    root.store.list(bucket, prefix, options, { ...call, withinMs: fastPageMs });
+  const reads: Pick<FencedStore, 'list' | 'get' | 'head'> = {
+    list: (bucket, prefix, options, call) =>
+      root.store.list(bucket, prefix, options, { ...call, ...inAHurry }),
+    get: (object, call) => root.store.get(object, { ...call, ...inAHurry }),
+    head: (object, call) => root.store.head(object, { ...call, ...inAHurry }),
+  };
   const store = new Proxy(root.store, {
     get(target, name): unknown {
-      const member: unknown = name === 'list' ? list : Reflect.get(target, name);
+      const member: unknown = Reflect.get(Object.hasOwn(reads, name) ? reads : target, name);
       return typeof member === 'function' ? member.bind(target) : member;
     },
   });

@@ -1,13 +1,14 @@
 import type { Encryption } from '../../core/job/protection.js';
 import type { ObjectAttributes } from '../../core/records/object-attributes.js';
 import type { StoreUri } from '../../core/uri.js';
+import type { CallOptions } from '../../ports/object-store.js';
 import type { RecordsContext } from '../records/context.js';
 import type { Root } from '../records/roots.js';
 
 /** The tests of a store that a job's calls ask for. Each throws a `StoreError` if the store fails it. */
 export interface Probes {
   /** @throws CommitterError if the daemon had to guess the root's staging root, and may be wrong. */
-  readonly confirmStaging?: (root: Root) => Promise<void>;
+  readonly confirmStaging?: (root: Root, call?: CallOptions) => Promise<void>;
   /** Waits until the root's capabilities are known well enough for the other tests to begin. */
   readonly startProbe?: (root: Root) => Promise<void>;
   /** @throws CommitterError UNSUPPORTED if other writers of the destination use another commit queue. */
