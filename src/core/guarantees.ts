@@ -160,7 +160,7 @@ export const guarantees: readonly Guarantee[] = [
       'By default, a Spark query gets all files of each job, or none of them. So does a [consistent read](../tasks/reading.md) from Python, Node or the CLI.',
     assumptions: [
       'Spark has the jar. Other engines see a plain listing, in which the files appear one by one.',
-      "The daemon corrects the scan. Otherwise, as with a Hive SerDe or without a daemon, a dead job's mixture is an error if the job state can be read, but [a running commit can be seen in part](../tasks/reading.md#spark). Streams and RDDs are not checked.",
+      "The daemon corrects the scan. Otherwise, as with a Hive SerDe or without a daemon, a dead job's mixture is an error if the job state can be read, but a running commit can be seen in part. Streams, RDDs and [a few other reads](../tasks/reading.md#spark) are not checked.",
       'A read by table name sees a new partition only after Spark has added it to the catalog.',
       'Each job uses new file names, and the read is within [the limits](../tasks/reading.md#limits).',
     ],
