@@ -27,6 +27,12 @@ export const entries: Readonly<Record<string, Entry>> = {
     args: '--s3-peers magic,foc_v2 --oss-peers foc_v2',
   },
   first: { title: 'The first job of a new process', benchmark: 'first', args: '--writers 2' },
+  busy: {
+    title: 'Spark’s reads of a busy table, and in an outage',
+    benchmark: 'reads',
+    isInternal: true,
+    args: '--cases outages,busy',
+  },
   polars: {
     title: 'A Polars sink',
     benchmark: 'polars',
