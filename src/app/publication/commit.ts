@@ -59,8 +59,8 @@ export function excludesSiblings(record: JobRecord): boolean {
 const maxSmallBytes = 1024 ** 3;
 
 /**
- * True for a small append that {@link checksEarly}. All its files appear in one round, and the job is whole as
- * soon as they have.
+ * True for a small append that {@link checksEarly}. All its files appear in one round, and the job is whole
+ * as soon as they have.
  */
 export function isShortCommit(commit: Commit): boolean {
   const { ctx, decision, record } = commit;

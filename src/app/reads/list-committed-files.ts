@@ -123,7 +123,7 @@ export async function listCommittedFiles(
   }
 }
 
-/** Returns the root with a deadline for each request, because a store that is silent is retried for minutes. */
+/** Returns the root with a deadline for each request, because a silent store is retried for minutes. */
 function hurried(root: Root): Root {
   const reads: Pick<FencedStore, 'list' | 'get' | 'head'> = {
     list: (bucket, prefix, options, call) =>

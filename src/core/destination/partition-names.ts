@@ -26,8 +26,8 @@ export function decodedName(name: string): string {
 }
 
 /**
- * Two names with the same result are one partition, unless the column holds strings. Spark and Hive ignore the
- * case of a column's name.
+ * Two names with the same result are one partition, unless the column holds strings. Spark and Hive ignore
+ * the case of a column's name.
  */
 export function typedName(name: string): string {
   const decoded = decodedName(name);
