@@ -1,9 +1,12 @@
+import { isDataFile } from '../../core/destination/data-objects.js';
+import { directoriesAbove } from '../../core/destination/directories.js';
 import { harmOfOverwrite } from '../../core/destination/wide-overwrite.js';
 import { CommitterError, msg } from '../../core/errors.js';
 import { countRemovals, mergeRemovals, noRemovals, type Removals } from '../../core/job/removals.js';
 import type { JobRecord, JobOptions } from '../../core/records/job-record.js';
 import { isExclusive } from '../../core/queue/rules.js';
 import { settings } from '../../core/text/advice.js';
+import { quote } from '../../core/uri.js';
 import { inTime } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
@@ -83,6 +86,21 @@ function checkRemovals(ctx: JobContext, job: Job, { files, directories }: Remova
     throw new CommitterError('INVALID_FIELD', 'the list of files must not contain an empty path');
   for (const path of files) parseRelativePath(ctx.roots, job, path, 'files');
   for (const path of directories) parseRelativePath(ctx.roots, job, path, 'directories');
+  refuseUnnamedRemovals(job, [...files, ...directories]);
+}
+
+/** A library that empties its destination would otherwise delete the partitions that the job should keep. */
+function refuseUnnamedRemovals({ record }: Job, paths: readonly string[]): void {
+  const names = new Set(record.options.replacePartitions);
+  if (names.size === 0) return;
+  const isNamed = (path: string): boolean =>
+    [path, ...directoriesAbove(path)].some((each) => names.has(each));
+  const outside = paths.find((path) => (path === '' || isDataFile('', path)) && !isNamed(path));
+  if (outside === undefined) return;
+  throw new CommitterError(
+    'PATH_OUTSIDE_DESTINATION',
+    msg`the job cannot remove ${quote(outside || '.')}, which is outside the partitions that it replaces. Leave out that removal, or add the directory to ${settings.replacePartitions}`,
+  );
 }
 
 /** Tells a task what the commit of its job is going to delete. */

@@ -136,6 +136,15 @@ it('finds a column in another case among more than a page of partitions', async 
   await expectRefusal(job, 'DESTINATION_EXISTS', /"city=c999" may be another spelling/);
 });
 
+it('removes no data outside its names', async () => {
+  const job = await scene.ready('one', {}, named('day=1', 'day=2/h=1'));
+  for (const removal of [{ directories: [''] }, { directories: ['day=2'] }, { files: ['day=10/d'] }])
+    await expectError(job.client.addRemovals({ job: job.ref, ...removal }), 'PATH_OUTSIDE_DESTINATION');
+  await job.client.addRemovals({ job: job.ref, files: ['day=1/a', '_state'], directories: ['day=2/h=1'] });
+  await job.commit();
+  expect(scene.files()).toEqual({ 'day=2/h=2/c': 'old', 'day=10/d': 'old' });
+});
+
 it('warns of a name without old or new rows, and does not take a file for a directory', async () => {
   const names = named('day=2', 'dya=1', 'day=3', 'day=1/a');
   const { warnings } = await commit({ 'day=3/n': 'new' }, names);

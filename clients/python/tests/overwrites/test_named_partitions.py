@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import dask.dataframe as dd
+import duckdb
 import pandas as pd
 import polars as pl
 import pyarrow as pa
@@ -62,6 +63,23 @@ def test_a_file_outside_the_names_fails_the_job(table: Table) -> None:
     with pytest.raises(CommitbridgeError, match=r"day=2.* to replace_partitions, spelled"), job:
         job.filesystem.pipe("day=2/new.csv", LATE)
     assert (table.files, job.outcome) == (OLD, "not published")
+
+
+@pytest.mark.parametrize("option", ["", ", OVERWRITE"])
+def test_duckdb_keeps_the_other_partitions(table: Table, option: str) -> None:
+    with table.job(replace_partitions=["day=1"]) as job, duckdb.connect() as connection:
+        connection.register_filesystem(job.filesystem)
+        options = f"FORMAT csv, PARTITION_BY (day){option}"
+        connection.sql(f"COPY (SELECT 9 AS n, 1 AS day) TO 'commitbridge://.' ({options})")
+    assert table.files == {"day=1/data_0.csv": LATE, "day=2/a.csv": OLD["day=2/a.csv"]}
+
+
+@pytest.mark.parametrize("path", [".", "day=2", "day=2/a.csv"])
+def test_a_removal_outside_the_names_fails_the_job(table: Table, path: str) -> None:
+    job = table.job(replace_partitions=["day=1"])
+    with pytest.raises(CommitbridgeError, match="outside the partitions"), job:
+        job.filesystem.rm(path, recursive=True)
+    assert table.files == OLD
 
 
 def test_names_that_may_be_a_mistake_are_refused(table: Table) -> None:

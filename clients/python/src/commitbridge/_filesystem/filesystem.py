@@ -112,9 +112,9 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
             return []
         if is_checking_for_existing_data(self):
             children = view.obstacles(name)
-        elif _is_from_duckdb(path) and view.is_repeated_run:
-            # DuckDB refuses to write to a directory that has the files of the published run. For a
-            # read, it calls `glob` instead.
+        elif _is_from_duckdb(path) and (view.is_repeated_run or view.names_partitions):
+            # DuckDB would refuse or remove the files of the published run, or of other partitions.
+            # For a read, it calls `glob` instead.
             children = view.own_children(name)
         else:
             children = view.children(name)

@@ -69,6 +69,11 @@ class View:
         return self._existing.is_repeated_run
 
     @property
+    def names_partitions(self) -> bool:
+        deletions = self._existing.deletions
+        return bool(deletions.replaced) and not deletions.replaces_all
+
+    @property
     def _lists_no_existing_file(self) -> bool:
         """Before its first write, a job that replaces partitions has not shown which ones.
 
