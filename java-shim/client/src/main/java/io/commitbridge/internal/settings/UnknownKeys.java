@@ -40,7 +40,10 @@ public final class UnknownKeys {
       }
       String name = bare.substring(PREFIX.length());
       Set<String> known = known();
-      String meant = key.equals(bare) && isKnown(name, known) ? null : nearest(name, known);
+      // Hadoop's configuration does not ignore case, unlike Spark's options.
+      boolean hasEffect = key.equals(ConfKeys.REPLACE_PARTITIONS)
+          || option.startsWith(PREFIX) && isKnown(option.substring(PREFIX.length()), known);
+      String meant = hasEffect ? null : nearest(name, known);
       if (meant != null) {
         throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The write did not"
             + " start, because its option " + option + " would have no effect. Write " + PREFIX

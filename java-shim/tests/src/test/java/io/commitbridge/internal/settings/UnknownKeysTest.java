@@ -15,6 +15,7 @@ class UnknownKeysTest {
   @CsvSource({
     "commitbridge.idempotency-key, commitbridge.job.idempotency-key",
     "commitbridge.idempotencyKey, commitbridge.job.idempotency-key",
+    "commitbridge.job.Idempotency-Key, commitbridge.job.idempotency-key",
     "commitbridge.run-id, commitbridge.job.run-id",
     "commitbridge.conflict_mode, commitbridge.conflict-mode",
     "spark.hadoop.commitbridge.keep-new-files, commitbridge.keep-new-files"})
@@ -25,7 +26,7 @@ class UnknownKeysTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"commitbridge.job.idempotency-key", "commitbridge.object.metadata.a",
+  @ValueSource(strings = {"commitbridge.job.idempotency-key", "commitbridge.object.metadata.A",
     "commitbridge.internal.statement-options", "commitbridge.of-a-later-release", "compression"})
   void acceptsOtherOptions(String option) {
     assertDoesNotThrow(() -> UnknownKeys.refuseNearMisses(singleton(option)));

@@ -47,6 +47,12 @@ class BackfillTest extends OnTable {
   }
 
   @Test
+  void anotherOptionInAnotherCaseIsRefusedBecauseItWouldBeIgnored() throws IOException {
+    assertRefused("would have no effect",
+        () -> dynamic(values("(10, 1)")).option("commitbridge.job.Idempotency-Key", "k").csv(path));
+  }
+
+  @Test
   void namesCanBeNestedEscapedOrNull() throws IOException {
     String rows = "select * from values (1L, 'a,b', 1), (2L, 'a,b', 2), (3L, 'c:/d', 1),"
         + " (4L, null, 1), (5L, null, null), (6L, 'a', 1) v(id, p, q)";
