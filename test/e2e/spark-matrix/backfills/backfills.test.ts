@@ -138,8 +138,9 @@ it.each([
 it('a Hive table refuses names that it cannot apply', async () => {
   const location = 's3a://lake/refusing';
   await sql(
-    `create table refusing (id int, Day int) stored as textfile partitioned by (Day) location '${location}'`,
+    `create table refusing (id int, Day varchar(2)) stored as textfile partitioned by (Day) location '${location}'`,
     `alter table refusing add partition (day = 2) location '${location}-2'`,
+    `alter table refusing add partition (day = 4) location 'file://${top}/elsewhere'`,
     'insert into refusing values (1, 1), (2, 2), (3, 3)',
   );
   const insert = (clause: string, names: string, row: string): string =>
@@ -147,6 +148,7 @@ it('a Hive table refuses names that it cannot apply', async () => {
   for (const [statement, cause, more] of [
     [insert('overwrite refusing', 'day=1,day=2', '9, 1'), 'custom location'],
     [insert('overwrite refusing', 'day=1', '9, 2'), 'OUTSIDE_DESTINATION'],
+    [insert('overwrite refusing', 'day=1', '9, 4'), 'day=4, which is not named'],
     [insert('overwrite refusing partition (day = 1)', 'day=1', '9'), 'has values'],
     [insert('into refusing', 'day=1', '9, 1'), 'not a dynamic overwrite'],
     [

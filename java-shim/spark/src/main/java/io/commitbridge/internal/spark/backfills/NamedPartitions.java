@@ -26,6 +26,7 @@ import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import scala.Option;
 
@@ -87,7 +88,9 @@ public final class NamedPartitions {
     CatalogTable table = Catalogs.external(session).getTable(insert.database(), insert.table());
     for (StructField column : table.partitionSchema().fields()) {
       columns.add(column.name().toLowerCase(Locale.ROOT));
-      types.add(column.dataType());
+      // Only the external catalog has this type. Spark's plans have strings in its place.
+      boolean isVarchar = column.dataType().typeName().startsWith("varchar");
+      types.add(isVarchar ? DataTypes.StringType : column.dataType());
     }
     return Option.apply(table);
   }

@@ -4,6 +4,7 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.settings.IdempotencyKey;
 import io.commitbridge.internal.settings.KeepNewFiles;
+import io.commitbridge.internal.settings.ReplacePartitions;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.statement.HiveInsert;
 import io.commitbridge.internal.spark.statement.HiveInsert.Kind;
@@ -134,6 +135,11 @@ public final class HiveCommit {
       String causeAndFix = "Hive would move the files of partition " + leftToHive.get(0)
           + " after the commit. Move it into the table's directory";
       IdempotencyKey.refuse(table, conf, causeAndFix);
+      // No such partition can be named, and the daemon does not take its staged files for data.
+      if (ReplacePartitions.of(conf).isPresent()) {
+        throw ReplacePartitions.refusal(table, "it has rows for the partition " + leftToHive.get(0)
+            + ", which is not named. Leave out those rows");
+      }
       if (insert.isOverwrite() && KeepNewFiles.isSet(conf)) {
         throw KeepNewFiles.refusal(table, causeAndFix);
       }
