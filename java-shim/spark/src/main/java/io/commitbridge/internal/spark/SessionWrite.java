@@ -217,6 +217,7 @@ final class SessionWrite implements Rerun {
     if (!FailedCommit.reason(error).equals("STALE_READ")) {
       return error;
     }
+    History.OF_DRIVER.reads.outdated(destination);
     try {
       String message = hasNamedReads ? overwrite.refused(error.getMessage())
           : error.getMessage() + ". " + StaleReads.advice(session);

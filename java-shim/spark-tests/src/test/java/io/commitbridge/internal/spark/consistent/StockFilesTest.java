@@ -2,8 +2,11 @@ package io.commitbridge.internal.spark.consistent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.spark.history.ReadHistory;
+import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.testing.SharedSpark;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +58,18 @@ class StockFilesTest {
       cached.unpersist();
     }
     assertEquals(Collections.nCopies(3, counts.get(0)), counts);
+  }
+
+  @Test
+  void refreshedGlobIsAsOldAsItsMatches() throws IOException {
+    String table = create("p=0/a.txt");
+    long before = System.nanoTime();
+    Dataset<Row> rows = session.read().text(table + "/p=*");
+    long after = System.nanoTime();
+    Plans.fileSource(rows.queryExecution().analyzed()).location().refresh();
+    long listed = Long.parseLong(Plans.fileSource(rows.queryExecution().optimizedPlan()).options()
+        .apply(ReadHistory.LISTED_AT));
+    assertTrue(before < listed && listed < after);
   }
 
   private void compare(String table, boolean isRecursive, String... paths) {

@@ -107,6 +107,17 @@ class IndirectReadsTest extends RewriteScene {
   }
 
   @ParameterizedTest
+  @CsvSource({"scan, /p=*", "scan, /p=*/*.csv", "cache, /p=*"})
+  void theSameGlobHasTheNewMatchesAfterItsRefusal(String way, String glob) throws IOException {
+    Dataset<Row> old =
+        through(way, spark.read().schema(SCHEMA).option("basePath", path).csv(path + glob));
+    append(9, 7);
+    assertFails("STALE_READ", () -> overwrite(old).csv(path));
+    overwrite(old).csv(path);
+    assertEquals(List.of(1L, 2L, 9L), ids());
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"rdd", "driver"})
   void aPartitionThatTheFilterRulesOutIsNotMissed(String way) throws IOException {
     Dataset<Row> day = through(way, read().where("p = 1"));

@@ -264,9 +264,10 @@ final class FileScan {
     }
     // Indexes with equal roots are equal. Without a new option, Spark would keep the old scan.
     Map<String, String> added = new LinkedHashMap<>();
-    boolean isWhole = parentsOfFiles.isEmpty() && missingIn(listing).isEmpty()
-        && !directories.isEmpty() && !glob.filter(it -> it.isRefreshed).isPresent();
-    added.put(ReadHistory.LISTED_AT, isWhole ? Long.toString(listedNanos) : "");
+    boolean isWhole =
+        parentsOfFiles.isEmpty() && missingIn(listing).isEmpty() && !directories.isEmpty();
+    long sinceNanos = glob.map(it -> it.fixedNanos.orElse(listedNanos)).orElse(listedNanos);
+    added.put(ReadHistory.LISTED_AT, isWhole ? Long.toString(sinceNanos) : "");
     Set<List<FileStatus>> files = new HashSet<>();
     directories.keySet().forEach(directory -> files.add(listing.files.get(directory)));
     added.put(FILE_SET, fileSets.computeIfAbsent(files, any -> fileSets.size()).toString());

@@ -1,6 +1,8 @@
 package io.commitbridge.internal.spark.consistent;
 
 import io.commitbridge.internal.engine.DataFiles;
+import io.commitbridge.internal.engine.Place;
+import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.scans.Glob;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -30,14 +33,28 @@ final class GlobListing {
   final Set<Path> directories = new LinkedHashSet<>();
   /** The others are parents of files, and may have large subdirectories that do not match. */
   final Set<Path> trees = new HashSet<>();
-  /** Spark does not expand a glob again in a refresh, so the scan then gains no match. */
-  final boolean isRefreshed;
+  /** When the glob was expanded, if the scan must keep those matches. */
+  final OptionalLong fixedNanos;
+
+  /** The listing with which an index of a glob began. */
+  static final class First {
+    private final long nanos = System.nanoTime();
+    private final WeakReference<Object> files;
+
+    private First(Object files) {
+      this.files = new WeakReference<>(files);
+    }
+  }
 
   GlobListing(Glob glob, ScanSource source, SparkListing listed, SessionReads session) {
     this.glob = glob;
     this.source = source;
-    isRefreshed = session.firstListings.computeIfAbsent(
-        source.index.get(), any -> new WeakReference<>(listed.files)).get() != listed.files;
+    First first =
+        session.firstListings.computeIfAbsent(source.index.get(), any -> new First(listed.files));
+    // Spark's refresh does not expand a glob again, but the retry after a STALE_READ needs that.
+    boolean isFixed = first.files.get() != listed.files
+        && !History.OF_DRIVER.reads.isOutdated(Place.of(glob.base()), first.nanos);
+    fixedNanos = isFixed ? OptionalLong.of(first.nanos) : OptionalLong.empty();
     for (Path root : source.roots) {
       if (source.isFile(root)) {
         directories.add(root.getParent());
@@ -53,7 +70,7 @@ final class GlobListing {
    * complete unless the glob has a new match. If so, this asks for the glob's whole base.
    */
   boolean widen(Configuration conf) throws IOException {
-    if (isRefreshed || trees.contains(glob.base())) {
+    if (fixedNanos.isPresent() || trees.contains(glob.base())) {
       return false;
     }
     FileStatus[] matches = glob.pattern.getFileSystem(conf).globStatus(glob.pattern);
@@ -71,7 +88,8 @@ final class GlobListing {
     if (!listing.keySet().containsAll(directories)) {
       return Optional.empty();
     }
-    Predicate<Path> counts = isRefreshed ? new HashSet<>(source.roots)::contains : any -> true;
+    Predicate<Path> counts =
+        fixedNanos.isPresent() ? new HashSet<>(source.roots)::contains : any -> true;
     return Optional.of(directories.stream().flatMap(it -> listing.get(it).stream()).distinct()
         .filter(file -> glob.matchOf(file.getPath()).filter(counts).isPresent()).sorted()
         .collect(Collectors.toList()));

@@ -4,7 +4,6 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.MapMaker;
 import io.commitbridge.internal.spark.scans.SessionMemory;
 import io.commitbridge.proto.v1.UnfinishedJob;
-import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -26,8 +25,7 @@ public final class SessionReads {
   final Map<FileIndex, Set<String>> checkedSchemas = weakMap();
   /** Whether each of Spark's listings that the daemon has not corrected has only whole jobs. */
   final Map<Object, Boolean> verdicts = weakMap();
-  /** The listing with which each index of a glob began. */
-  final Map<FileIndex, WeakReference<Object>> firstListings = weakMap();
+  final Map<FileIndex, GlobListing.First> firstListings = weakMap();
   /** The jobs that a query has waited for in vain. */
   final Set<UnfinishedJob> stalled = boundedSet();
   final Set<String> warnings = boundedSet();

@@ -29,6 +29,8 @@ public final class ReadHistory {
   private final Map<Place, Read> reads = new HashMap<>();
   /** The latest STALE_READ of each directory that was checked. */
   private final Map<Place, Refusal> refusals = new HashMap<>();
+  /** Like {@link #refusals}, but set before Spark lists and caches the directory again. */
+  private final Map<Place, Long> outdatedNanos = new HashMap<>();
   private final Set<Object> recordedSessions =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
@@ -134,6 +136,17 @@ public final class ReadHistory {
 
   private static Path tableOf(Path destination) {
     return destination.getName().contains("=") ? tableOf(destination.getParent()) : destination;
+  }
+
+  /** Call this first after a STALE_READ. */
+  public synchronized void outdated(Path destination) {
+    outdatedNanos.put(Place.of(outermostRead(destination)), System.nanoTime());
+  }
+
+  /** Whether a listing of this time must be made anew, even if Spark would keep a part of it. */
+  public synchronized boolean isOutdated(Place place, long listedNanos) {
+    return outdatedNanos.entrySet().stream()
+        .anyMatch(it -> it.getValue() - listedNanos > 0 && it.getKey().overlaps(place));
   }
 
   /** Records a STALE_READ. The age stays as it is until {@link #readAgain}. */
