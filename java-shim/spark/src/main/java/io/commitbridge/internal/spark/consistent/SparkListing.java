@@ -31,6 +31,7 @@ final class SparkListing {
     files = source.files();
     Set<Path> roots = new HashSet<>(source.roots);
     children = source.filesByDirectory();
+    Map<String, Path> parents = new HashMap<>();
     int topDepth = source.roots.stream().mapToInt(Path::depth).min().orElse(0);
     for (Iterator<Tuple2<Path, FileStatus[]>> it = children.iterator(); it.hasNext(); ) {
       Tuple2<Path, FileStatus[]> entry = it.next();
@@ -43,14 +44,20 @@ final class SparkListing {
           (isData ? ofRoot : others.computeIfAbsent(directory, any -> new ArrayList<>()))
               .addAll(own);
         }
-        // Path.getParent is slow, and a query of a catalog table has a root for each partition.
         if (depth <= topDepth) {
           break;
         }
         isData &= DataFiles.isData(directory.getName());
-        directory = directory.getParent();
+        directory = parentOf(directory, parents);
       }
     }
+  }
+
+  /** Path.getParent is slow, and the partitions of a table have few parents. */
+  private static Path parentOf(Path directory, Map<String, Path> known) {
+    String uri = directory.toUri().toString();
+    return known.computeIfAbsent(
+        uri.substring(0, uri.lastIndexOf('/')), any -> directory.getParent());
   }
 
   /** False for the matches of a glob that Spark leaves out of its index, such as _SUCCESS. */
