@@ -28,7 +28,7 @@ function statementsOf({ repeats }: Sizes): (readonly [title: string, sql: string
     'a repeated query': times(() => whole),
     'a small directory': times(() => `select * from ${byPath('small')}`),
     'a small directory, just written': times(() => `select * from ${byPath('recent')}`),
-    'all partitions by path': [`select * from ${byPath('wide')} limit 1`],
+    'all partitions by path': times(() => `select * from ${byPath('wide')} limit 1`),
   }).flatMap(([title, statements]) => statements.map((sql) => [title, sql] as const));
 }
 
