@@ -59,6 +59,8 @@ const filesPerOutcomeRead = 128;
 const secondsPerDecisionRead = 10;
 /** A commit renews its queue entry this often. */
 const renewalMs = 5_000;
+/** A small append that publishes for longer than this signs and announces its marker a second time. */
+const earlyMarkerMs = 2_000;
 
 describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
   let stack: Stack;
@@ -144,7 +146,8 @@ describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
       const queuedAt = others
         .filter(({ kind, key }) => kind === 'put' && key.includes('/.queue/'))
         .map(({ at }) => at);
-      const renewals = Math.round((Math.max(...queuedAt) - Math.min(...queuedAt)) / renewalMs);
+      const queuedMs = Math.max(...queuedAt) - Math.min(...queuedAt);
+      const renewals = Math.round(queuedMs / renewalMs) + Number(queuedMs > earlyMarkerMs);
       const claims = isDriverHeld ? claimRequests : { put: 0, get: 0, list: 0 };
       const get = constantBounds.staging.get + Math.ceil(flushes) + Math.ceil(outcomeReads) + claims.get;
       const put = constantBounds.staging.put + claims.put + renewals;
