@@ -26,7 +26,7 @@ class PackagesTest {
   /** Each may use those before it, and no class outside but the two that users see too. */
   private static final List<String> ORDER =
       Arrays.asList("settings", "engine", "daemon", "store", "upload", "committer",
-          "spark.internals", "spark.setup", "spark.statement", "spark.history", "spark.scans",
+          "spark.internals", "spark.statement", "spark.history", "spark.scans", "spark.setup",
           "spark.*", "spark", "application");
   /** These take the place of the asterisk. None may use another. */
   private static final List<String> FEATURES =
