@@ -13,17 +13,19 @@ const changingTable = (directory: string): string => `
           other.sql(f"alter table wide drop partition (p = {p - 1})")
           other.sql(f"alter table wide add partition (p = {p})")
           spark.table("wide")._jdf.queryExecution().optimizedPlan()
-  def heap_mib():
-      import gc; gc.collect()
+  def live(what):
+      """Returns the count and the bytes in a line of the JVM's histogram, which leaves out all garbage."""
+      import gc, subprocess
+      gc.collect()
       for _ in range(3): spark._jvm.System.gc(); spark.sql("select 1").collect()
-      runtime = spark._jvm.Runtime.getRuntime()
-      return (runtime.totalMemory() - runtime.freeMemory()) / 2**20
-  def live_longs():
-      import re, subprocess
       jcmd = spark._jvm.System.getProperty("java.home") + "/bin/jcmd"
       pid = spark._jvm.java.lang.management.ManagementFactory.getRuntimeMXBean().getName().split('@')[0]
-      histogram = subprocess.check_output([jcmd, pid, "GC.class_histogram"], text=True)
-      return int(re.search(r"(\\d+) +\\d+ +java.lang.Long ", histogram)[1])`;
+      # Three of four full collections may leave dead space, which the histogram counts as int arrays.
+      text = "".join(subprocess.check_output([jcmd, pid, "GC.class_histogram"], text=True) for _ in range(4))
+      lines = [line.split() for line in text.splitlines() if what in line.split()]
+      return [min(int(line[column]) for line in lines) for column in (1, 2)]
+  def heap_mib(): return live("Total")[1] / 2**20
+  def live_longs(): return live("java.lang.Long")[0]`;
 
 describe.each(pipVersions())('a long session of PySpark %s', (_name, version) => {
   const notebook = new Notebook();
@@ -57,7 +59,7 @@ describe.each(pipVersions())('a long session of PySpark %s', (_name, version) =>
     console.info(
       `The heap had ${early.toFixed(1)} MiB after 1,000 queries, and then ${late.toFixed(1)} MiB.`,
     );
-    // Spark itself caches the listing of each partition that it has seen.
+    // Spark caches the listing of each new partition, and the jar's bounded history notes each dropped one.
     expect(late - early).toBeLessThan(8);
   });
 });
