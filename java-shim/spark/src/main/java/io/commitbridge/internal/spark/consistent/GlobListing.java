@@ -36,7 +36,7 @@ final class GlobListing {
   /** When the glob was expanded, if the scan must keep those matches. */
   final OptionalLong fixedNanos;
 
-  /** The listing with which an index of a glob began. */
+  /** Spark's first listing of a glob. A refresh of the index replaces that listing. */
   static final class First {
     private final long nanos = System.nanoTime();
     private final WeakReference<Object> files;

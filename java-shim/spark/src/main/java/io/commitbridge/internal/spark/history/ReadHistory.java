@@ -138,12 +138,12 @@ public final class ReadHistory {
     return destination.getName().contains("=") ? tableOf(destination.getParent()) : destination;
   }
 
-  /** Call this first after a STALE_READ. */
+  /** Records the time of a STALE_READ. Call it before Spark's caches are refreshed. */
   public synchronized void outdated(Path destination) {
     outdatedNanos.put(Place.of(outermostRead(destination)), System.nanoTime());
   }
 
-  /** Whether a listing of this time must be made anew, even if Spark would keep a part of it. */
+  /** Returns true if a write to this place has failed with STALE_READ since the given time. */
   public synchronized boolean isOutdated(Place place, long listedNanos) {
     return outdatedNanos.entrySet().stream()
         .anyMatch(it -> it.getValue() - listedNanos > 0 && it.getKey().overlaps(place));

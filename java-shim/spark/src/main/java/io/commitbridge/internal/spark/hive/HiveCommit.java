@@ -135,7 +135,7 @@ public final class HiveCommit {
       String causeAndFix = "Hive would move the files of partition " + leftToHive.get(0)
           + " after the commit. Move it into the table's directory";
       IdempotencyKey.refuse(table, conf, causeAndFix);
-      // No such partition can be named, and the daemon does not take its staged files for data.
+      // Such a partition is never a named one, and the daemon's check skips its staged files.
       if (ReplacePartitions.of(conf).isPresent()) {
         throw ReplacePartitions.refusal(table, "it has rows for the partition " + leftToHive.get(0)
             + ", which is not named. Leave out those rows");
